@@ -16,7 +16,7 @@ import vaultsnapshot.catalog.ListedSnapshot;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.catalog.StoredSnapshotCheck;
-import vaultsnapshot.s3.ObjectVersion;
+import vaultsnapshot.s3.BucketObject;
 
 /**
  * Reads stored snapshots and verifies them, beginning with the one that wasn't read for the longest
@@ -131,7 +131,7 @@ final class ReadBack {
   }
 
   private Optional<String> findDefect(SnapshotName name) throws IOException, InterruptedException {
-    Optional<ObjectVersion> version = catalog.findVersion(name);
+    Optional<BucketObject> version = catalog.find(name);
     if (version.isEmpty()) {
       // The snapshot expired during the audit.
       return Optional.empty();
@@ -145,7 +145,7 @@ final class ReadBack {
           "The snapshot is damaged or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
               .formatted(String.join("; ", defects), dependencies.settings().bucket(), name.key()));
     }
-    return version.get().stored().replicationStatus().equals(Optional.of("FAILED"))
+    return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
             "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/configuration.md).")
         : Optional.empty();

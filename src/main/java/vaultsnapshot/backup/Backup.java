@@ -17,7 +17,7 @@ import vaultsnapshot.config.BackupRequest;
 import vaultsnapshot.config.ClusterSecret;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.s3.AlreadyCommittedException;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.telemetry.Log;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.discovery.ActiveNode;
@@ -72,13 +72,13 @@ public final class Backup {
   }
 
   private Receipt backUp(Run run) throws IOException, InterruptedException {
-    Optional<StoredSnapshot> existing = run.time("lookup", () -> run.catalog().find(run.name()));
+    Optional<BucketObject> existing = run.time("lookup", () -> run.catalog().find(run.name()));
     // Lambda repeats a failed event with the same request ID, so this is the run's own snapshot.
-    if (existing.flatMap(StoredSnapshot::runId).equals(Optional.of(run.requestId()))) {
+    if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
       return useExisting(run.name(), run);
     }
     // A comparison with the previous snapshot shows whether the cluster was rebuilt.
-    Optional<StoredSnapshot> previous =
+    Optional<BucketObject> previous =
         run.time("previous-snapshot", () -> findPreviousSnapshot(run));
     ClusterSecret secret =
         run.time("credentials", () -> dependencies.secrets().read(run.deadline()));
@@ -105,7 +105,7 @@ public final class Backup {
    * Returns the receipt of a snapshot that another run of the same event stored. Fails if that was
    * a run of another cluster.
    */
-  private Receipt useExistingOfThisCluster(Run run, StoredSnapshot existing, VaultClient vault)
+  private Receipt useExistingOfThisCluster(Run run, BucketObject existing, VaultClient vault)
       throws IOException, InterruptedException {
     ActiveNode node = run.findActiveNode(vault);
     if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
@@ -129,7 +129,7 @@ public final class Backup {
   }
 
   /** Finds the snapshot to compare with. The backup succeeds even if this fails. */
-  private Optional<StoredSnapshot> findPreviousSnapshot(Run run) throws InterruptedException {
+  private Optional<BucketObject> findPreviousSnapshot(Run run) throws InterruptedException {
     Instant limit = run.now().plus(MAX_COMPARISON_TIME);
     SnapshotCatalog catalog =
         run.catalog().until(limit.isBefore(run.deadline()) ? limit : run.deadline());

@@ -10,7 +10,7 @@ import vaultsnapshot.catalog.ReceiptStatus;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.config.NativeCrypto;
 import vaultsnapshot.config.Version;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 
 /**
  * Builds the receipt of a stored snapshot.
@@ -27,7 +27,7 @@ record ReceiptBuilder(
     return new ReceiptBuilder(Optional.empty(), 1, durations);
   }
 
-  Receipt build(SnapshotName name, StoredSnapshot stored, VerifiedSnapshot snapshot) {
+  Receipt build(SnapshotName name, BucketObject stored, VerifiedSnapshot snapshot) {
     return new Receipt(
         ReceiptStatus.STORED,
         ObjectMetadata.text(stored, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
@@ -52,7 +52,7 @@ record ReceiptBuilder(
         ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
   }
 
-  private static Receipt.Cluster cluster(SnapshotName name, StoredSnapshot stored) {
+  private static Receipt.Cluster cluster(SnapshotName name, BucketObject stored) {
     return new Receipt.Cluster(
         name.cluster(),
         ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_ID),
@@ -63,7 +63,7 @@ record ReceiptBuilder(
         ObjectMetadata.text(stored, ObjectMetadata.ACTIVE_NODE));
   }
 
-  private static Receipt.Content content(StoredSnapshot stored, VerifiedSnapshot snapshot) {
+  private static Receipt.Content content(BucketObject stored, VerifiedSnapshot snapshot) {
     return new Receipt.Content(
         snapshot.meta().index(),
         snapshot.meta().term(),

@@ -11,7 +11,7 @@ import vaultsnapshot.catalog.ReceiptStatus;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.s3.BucketException;
-import vaultsnapshot.s3.ObjectVersion;
+import vaultsnapshot.s3.BucketObject;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
 final class ReceiptWriter {
@@ -85,9 +85,9 @@ final class ReceiptWriter {
 
   private Receipt rebuild() throws IOException, InterruptedException {
     SnapshotCatalog catalog = run.catalog();
-    ObjectVersion version = catalog.findVersion(run.name()).orElseThrow(() -> deleted());
+    BucketObject version = catalog.find(run.name()).orElseThrow(() -> deleted());
     LongConsumer progress =
-        run.dependencies().progress().forStage("read-back", version.stored().sizeBytes());
+        run.dependencies().progress().forStage("read-back", version.sizeBytes());
     VerifiedSnapshot snapshot;
     try {
       snapshot = run.time("read-back", () -> catalog.verify(version, progress));
@@ -99,7 +99,7 @@ final class ReceiptWriter {
           damaged);
     }
     Receipt receipt =
-        ReceiptBuilder.forRebuild(run.durations()).build(run.name(), version.stored(), snapshot);
+        ReceiptBuilder.forRebuild(run.durations()).build(run.name(), version, snapshot);
     put(receipt, catalog);
     return receipt.with(ReceiptStatus.ALREADY_STORED);
   }

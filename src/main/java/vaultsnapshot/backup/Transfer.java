@@ -10,8 +10,8 @@ import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.catalog.ObjectMetadata;
 import vaultsnapshot.config.Login;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.SnapshotUpload;
-import vaultsnapshot.s3.StoredSnapshot;
 import vaultsnapshot.s3.UnclearCommitException;
 import vaultsnapshot.stream.BoundedCall;
 import vaultsnapshot.stream.CopyingInputStream;
@@ -34,7 +34,7 @@ final class Transfer {
   private final Run run;
   private final VaultClient vault;
   private final Login login;
-  private final Optional<StoredSnapshot> previous;
+  private final Optional<BucketObject> previous;
   private final Retries retries;
 
   /** All attempts use the same login, because a secret_id may be valid for one login only. */
@@ -45,7 +45,7 @@ final class Transfer {
    *
    * @param previous the newest snapshot in the bucket
    */
-  Transfer(Run run, VaultClient vault, Login login, Optional<StoredSnapshot> previous) {
+  Transfer(Run run, VaultClient vault, Login login, Optional<BucketObject> previous) {
     this.run = run;
     this.vault = vault;
     this.login = login;
@@ -190,7 +190,7 @@ final class Transfer {
   private CommittedSnapshot commit(SnapshotUpload upload, VerifiedSnapshot snapshot)
       throws IOException, InterruptedException {
     try {
-      StoredSnapshot stored =
+      BucketObject stored =
           run.time(
               "commit",
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));

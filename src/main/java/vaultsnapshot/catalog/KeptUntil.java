@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.catalog.Retention.Stay;
 import vaultsnapshot.config.RetentionDays;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 
 /** Finds out until when the snapshots of a page stay, with the settings of the newest backup. */
 final class KeptUntil {
@@ -47,7 +47,7 @@ final class KeptUntil {
   }
 
   /** Finds the reason for the next older snapshot. */
-  Reason find(ListedSnapshot listed, StoredSnapshot stored, Optional<String> tag) {
+  Reason find(ListedSnapshot listed, BucketObject stored, Optional<String> tag) {
     boolean atChange = changeFollows || ObjectMetadata.afterChange(stored);
     changeFollows = ObjectMetadata.afterChange(stored);
     Optional<Stay> superseded =

@@ -2,6 +2,7 @@ package vaultsnapshot.catalog;
 
 import java.time.Instant;
 import vaultsnapshot.config.EventReader;
+import vaultsnapshot.s3.BucketObject;
 
 /**
  * A snapshot in a listing of the bucket.
@@ -15,7 +16,7 @@ public record ListedSnapshot(
 
   /** Whether the object must be restored from an archive before anything can read it. */
   public boolean isArchived() {
-    return storageClass.equals("GLACIER") || storageClass.equals("DEEP_ARCHIVE");
+    return BucketObject.ARCHIVES.contains(storageClass);
   }
 
   /**

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 
 /**
  * Finds the snapshot with the newest data up to a time.
@@ -43,7 +43,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     Set<String> clusterIds = new HashSet<>();
     StringBuilder newestOfEach = new StringBuilder();
     for (SnapshotName name : candidates) {
-      Optional<StoredSnapshot> stored = catalog.find(name);
+      Optional<BucketObject> stored = catalog.find(name);
       if (stored.isEmpty()) {
         continue;
       }
@@ -56,7 +56,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
         newest = Optional.of(name);
         newestTime = takenAt;
       }
-      Optional<String> clusterId = stored.flatMap(StoredSnapshot::clusterId);
+      Optional<String> clusterId = stored.flatMap(BucketObject::clusterId);
       if (clusterId.isPresent() && clusterIds.add(clusterId.get())) {
         newestOfEach
             .append("\n  ")

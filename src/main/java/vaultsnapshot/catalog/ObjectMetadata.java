@@ -9,7 +9,7 @@ import java.util.Optional;
 import vaultsnapshot.config.NativeCrypto;
 import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.config.Version;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.vault.discovery.ActiveNode;
 
 /**
@@ -17,7 +17,7 @@ import vaultsnapshot.vault.discovery.ActiveNode;
  * to detect a change of the cluster. It contains no secrets.
  */
 public final class ObjectMetadata {
-  public static final String CLUSTER_ID = StoredSnapshot.CLUSTER_ID;
+  public static final String CLUSTER_ID = BucketObject.CLUSTER_ID;
   public static final String VAULT_VERSION = "vault-version";
   public static final String SEAL_TYPE = "seal-type";
   public static final String KEY_SHARES = "key-shares";
@@ -44,10 +44,10 @@ public final class ObjectMetadata {
       String requestId,
       ActiveNode node,
       Instant takenAt,
-      Optional<StoredSnapshot> previous,
+      Optional<BucketObject> previous,
       Optional<RetentionDays> days) {
     Map<String, String> metadata = new LinkedHashMap<>();
-    metadata.put(StoredSnapshot.RUN_ID, requestId);
+    metadata.put(BucketObject.RUN_ID, requestId);
     metadata.put(CLUSTER_ID, node.clusterId());
     putUnlessEmpty(metadata, VAULT_VERSION, node.version());
     metadata.put(SEAL_TYPE, node.sealType());
@@ -69,27 +69,27 @@ public final class ObjectMetadata {
   }
 
   /** Returns the settings of the function that stored the snapshot, if it had any. */
-  static Optional<RetentionDays> retentionDays(StoredSnapshot stored) {
+  static Optional<RetentionDays> retentionDays(BucketObject stored) {
     return text(stored, RETENTION_DAYS).flatMap(RetentionDays::parse);
   }
 
   /** Returns whether the cluster changed between the previous snapshot and this one. */
-  static boolean afterChange(StoredSnapshot stored) {
+  static boolean afterChange(BucketObject stored) {
     return text(stored, CLUSTER_CHANGE).isPresent();
   }
 
   /** Returns a value, if it exists. */
-  public static Optional<String> text(StoredSnapshot stored, String name) {
+  public static Optional<String> text(BucketObject stored, String name) {
     return Optional.ofNullable(stored.metadata().get(name));
   }
 
   /** Returns a number; empty if another program wrote something else. */
-  public static Optional<Long> number(StoredSnapshot stored, String name) {
+  public static Optional<Long> number(BucketObject stored, String name) {
     return text(stored, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
   }
 
   /** Returns a number that fits in an int. */
-  public static Optional<Integer> integer(StoredSnapshot stored, String name) {
+  public static Optional<Integer> integer(BucketObject stored, String name) {
     return number(stored, name).filter(value -> value <= Integer.MAX_VALUE).map(Long::intValue);
   }
 
@@ -97,12 +97,12 @@ public final class ObjectMetadata {
    * Returns the time of the snapshot's data, in whole seconds like all times that users type. The
    * time in its name can be a day earlier, because Lambda delivers some events late.
    */
-  public static Instant takenAt(SnapshotName name, StoredSnapshot stored) {
+  public static Instant takenAt(SnapshotName name, BucketObject stored) {
     return takenAt(stored).orElse(name.scheduledAt()).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** Returns when the download of the snapshot began; empty if another program stored it. */
-  public static Optional<Instant> takenAt(StoredSnapshot stored) {
+  public static Optional<Instant> takenAt(BucketObject stored) {
     try {
       return text(stored, TAKEN_AT).map(Instant::parse);
     } catch (DateTimeParseException otherProgram) {
@@ -111,7 +111,7 @@ public final class ObjectMetadata {
   }
 
   /** Names the cluster of a snapshot, for messages. */
-  public static String describeCluster(StoredSnapshot stored) {
+  public static String describeCluster(BucketObject stored) {
     return stored
         .clusterId()
         .map(id -> "the cluster at " + text(stored, ACTIVE_NODE).orElse("?") + " (ID " + id + ")")
@@ -119,7 +119,7 @@ public final class ObjectMetadata {
   }
 
   /** Returns the state of the cluster; empty if another program stored the object. */
-  static Optional<ClusterState> clusterState(StoredSnapshot stored) {
+  static Optional<ClusterState> clusterState(BucketObject stored) {
     return text(stored, CLUSTER_ID)
         .flatMap(
             id -> number(stored, APPLIED_INDEX).map(raftIndex -> new ClusterState(id, raftIndex)));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 
 /** Finds out whether several clusters store their snapshots in the same folder. */
 public record SharedFolder(SnapshotCatalog catalog) {
@@ -24,8 +24,8 @@ public record SharedFolder(SnapshotCatalog catalog) {
     List<ListedSnapshot> snapshots =
         catalog.list().stream().filter(listed -> !listed.name().beforeRestore()).toList();
     for (ListedSnapshot listed : snapshots.subList(0, Math.min(MAX_CHECKED, snapshots.size()))) {
-      Optional<StoredSnapshot> stored = catalog.find(listed.name());
-      String id = stored.flatMap(StoredSnapshot::clusterId).orElse(previousId);
+      Optional<BucketObject> stored = catalog.find(listed.name());
+      String id = stored.flatMap(BucketObject::clusterId).orElse(previousId);
       if (!id.equals(previousId)) {
         String cluster = stored.map(ObjectMetadata::describeCluster).orElseThrow();
         alternate |= clusters.putIfAbsent(id, cluster) != null;

@@ -4,7 +4,7 @@ import static vaultsnapshot.telemetry.LogField.field;
 
 import java.io.IOException;
 import java.util.Optional;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.telemetry.Log;
 
 /** Compares the size of a snapshot with the previous one. */
@@ -28,10 +28,7 @@ public final class SizeDrop {
       Optional<String> json = catalog.readReceipt(previous.get());
       return json.isPresent()
           ? Optional.of(receipt.sizeDropPercent(Receipt.fromJson(key, json.get())))
-          : catalog
-              .find(previous.get())
-              .map(StoredSnapshot::sizeBytes)
-              .map(receipt::sizeDropPercent);
+          : catalog.find(previous.get()).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
     } catch (IOException failure) {
       log.warn(
           "No size drop reported: the previous receipt can't be read",

@@ -18,11 +18,10 @@ import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.config.EventReader;
 import vaultsnapshot.s3.Bucket;
 import vaultsnapshot.s3.BucketException;
-import vaultsnapshot.s3.ObjectVersion;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.PartBuffers;
 import vaultsnapshot.s3.ResumingObjectReader;
 import vaultsnapshot.s3.SnapshotUpload;
-import vaultsnapshot.s3.StoredSnapshot;
 import vaultsnapshot.stream.BoundedCall;
 import vaultsnapshot.stream.ProgressInputStream;
 
@@ -49,13 +48,7 @@ public record SnapshotCatalog(Bucket bucket) {
    * Finds a snapshot. Also returns nothing if the bucket doesn't exist, because S3 answers 404 in
    * both cases. {@link #list} reports a missing bucket.
    */
-  public Optional<StoredSnapshot> find(SnapshotName name)
-      throws BucketException, InterruptedException {
-    return findVersion(name).map(ObjectVersion::stored);
-  }
-
-  /** Finds a snapshot like {@link #find}, and returns what you need to {@link #open} it. */
-  public Optional<ObjectVersion> findVersion(SnapshotName name)
+  public Optional<BucketObject> find(SnapshotName name)
       throws BucketException, InterruptedException {
     return bucket.head(name.key());
   }
@@ -63,7 +56,7 @@ public record SnapshotCatalog(Bucket bucket) {
   /**
    * Starts an upload. The deadline says when to stop sending parts.
    *
-   * @param metadata must contain {@value StoredSnapshot#RUN_ID}. S3 accepts up to 2 KB of ASCII
+   * @param metadata must contain {@value BucketObject#RUN_ID}. S3 accepts up to 2 KB of ASCII
    */
   public SnapshotUpload startUpload(
       SnapshotName name, Map<String, String> metadata, PartBuffers buffers)
@@ -159,7 +152,7 @@ public record SnapshotCatalog(Bucket bucket) {
    *
    * @throws vaultsnapshot.s3.BucketException if the version is archived or was replaced
    */
-  public ResumingObjectReader open(ObjectVersion version)
+  public ResumingObjectReader open(BucketObject version)
       throws BucketException, InterruptedException {
     return new ResumingObjectReader(bucket, version);
   }
@@ -170,7 +163,7 @@ public record SnapshotCatalog(Bucket bucket) {
    * @param onBytes receives the number of bytes read so far, beginning with 0
    * @throws vaultsnapshot.archive.DamagedArchiveException if the snapshot is damaged
    */
-  public VerifiedSnapshot verify(ObjectVersion version, LongConsumer onBytes)
+  public VerifiedSnapshot verify(BucketObject version, LongConsumer onBytes)
       throws IOException, InterruptedException {
     try (ResumingObjectReader object = open(version)) {
       return BoundedCall.run(
@@ -225,7 +218,7 @@ public record SnapshotCatalog(Bucket bucket) {
    * @return the ARN of the KMS key that encrypts snapshots, if there is one
    */
   public Optional<String> testUpload() throws IOException, InterruptedException {
-    Map<String, String> metadata = Map.of(StoredSnapshot.RUN_ID, "check");
+    Map<String, String> metadata = Map.of(BucketObject.RUN_ID, "check");
     try (SnapshotUpload upload = startUpload(testName(), metadata, new PartBuffers(1))) {
       upload.write(0);
       upload.sendRemainingParts();
@@ -234,7 +227,7 @@ public record SnapshotCatalog(Bucket bucket) {
   }
 
   /** Checks the permission to look up objects. */
-  public Optional<StoredSnapshot> testLookup() throws BucketException, InterruptedException {
+  public Optional<BucketObject> testLookup() throws BucketException, InterruptedException {
     return find(testName());
   }
 

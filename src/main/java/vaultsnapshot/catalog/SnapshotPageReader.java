@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 
 /** Lists snapshots page by page, with data from their receipts, metadata and tags. */
 public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
@@ -41,11 +41,11 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
   /** Returns nothing if the snapshot has expired since the listing. */
   private Optional<SnapshotPage.Entry> entry(ListedSnapshot listed, KeptUntil keptUntil)
       throws IOException, InterruptedException {
-    Optional<StoredSnapshot> found = catalog.find(listed.name());
+    Optional<BucketObject> found = catalog.find(listed.name());
     if (found.isEmpty()) {
       return Optional.empty();
     }
-    StoredSnapshot stored = found.get();
+    BucketObject stored = found.get();
     KeptUntil.Reason reason = keptUntil.find(listed, stored, catalog.retention(listed.name()));
     ReceiptCheck receipt =
         ReceiptCheck.of(
@@ -72,7 +72,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
    * @param unverifiedReason why the receipt doesn't prove that the snapshot is verified
    */
   private record ReceiptCheck(Optional<Long> raftIndex, Optional<String> unverifiedReason) {
-    static ReceiptCheck of(StoredSnapshot stored, Optional<String> json) {
+    static ReceiptCheck of(BucketObject stored, Optional<String> json) {
       if (json.isEmpty()) {
         return new ReceiptCheck(Optional.empty(), Optional.of(StoredSnapshotCheck.MISSING_RECEIPT));
       }

@@ -9,9 +9,8 @@ import vaultsnapshot.archive.DamagedArchiveException;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.catalog.VerificationReport.Finding;
 import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.s3.ObjectVersion;
-import vaultsnapshot.s3.ObjectVersion.Availability;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
+import vaultsnapshot.s3.BucketObject.Availability;
 
 /** Reads a stored snapshot completely, and compares it with its receipt and S3's checksum. */
 public final class StoredSnapshotCheck {
@@ -30,25 +29,25 @@ public final class StoredSnapshotCheck {
   }
 
   /** Checks one version of a snapshot. */
-  public Finding check(SnapshotName name, ObjectVersion version)
+  public Finding check(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
     if (version.isReadable()) {
       content = read(version, problems);
     } else {
-      problems.add(unreadableReason(version.availability()));
+      problems.add(unreadableReason(version));
     }
     Optional<Receipt> receipt = receipt(name, problems);
-    receipt.ifPresent(found -> problems.addAll(differences(version.stored(), found)));
+    receipt.ifPresent(found -> problems.addAll(differences(version, found)));
     content.ifPresent(found -> {
-      problems.addAll(differences(version.stored(), found));
+      problems.addAll(differences(version, found));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
     });
-    return new Finding(version.stored().key(), version.stored().sizeBytes(), content, problems);
+    return new Finding(version.key(), version.sizeBytes(), content, problems);
   }
 
-  private Optional<VerifiedSnapshot> read(ObjectVersion version, List<String> problems)
+  private Optional<VerifiedSnapshot> read(BucketObject version, List<String> problems)
       throws IOException, InterruptedException {
     try {
       return Optional.of(catalog.verify(version, onBytes));
@@ -58,12 +57,12 @@ public final class StoredSnapshotCheck {
     }
   }
 
-  private static String unreadableReason(Availability availability) {
-    return availability.state() == Availability.State.ARCHIVED
+  private static String unreadableReason(BucketObject version) {
+    return version.availability() == Availability.ARCHIVED
         ? "The snapshot is archived in the storage class %s. Restore the object first: aws s3api restore-object"
-            .formatted(availability.storageClass())
+            .formatted(version.storageClass())
         : "S3 is still restoring the snapshot from the storage class %s. Try again in an hour"
-            .formatted(availability.storageClass());
+            .formatted(version.storageClass());
   }
 
   private Optional<Receipt> receipt(SnapshotName name, List<String> problems)
@@ -82,7 +81,7 @@ public final class StoredSnapshotCheck {
   }
 
   /** Returns the differences between a receipt and the object that it should describe. */
-  static List<String> differences(StoredSnapshot stored, Receipt receipt) {
+  static List<String> differences(BucketObject stored, Receipt receipt) {
     List<String> differences = new ArrayList<>();
     Receipt.StoredObject expected = receipt.object();
     compare(differences, "key", expected.key(), stored.key());
@@ -95,7 +94,7 @@ public final class StoredSnapshotCheck {
     return differences;
   }
 
-  private static List<String> differences(StoredSnapshot stored, VerifiedSnapshot content) {
+  private static List<String> differences(BucketObject stored, VerifiedSnapshot content) {
     return stored.crc32c().stream()
         .filter(crc32c -> !crc32c.equals(content.crc32c()))
         .map(crc32c -> "The CRC32C is " + content.crc32c() + ", but S3 reports " + crc32c)

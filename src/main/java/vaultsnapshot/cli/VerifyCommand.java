@@ -21,10 +21,10 @@ import vaultsnapshot.catalog.VerificationReport.Finding;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.s3.ObjectVersion;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.selection.CatalogConnection;
 import vaultsnapshot.selection.SnapshotFile;
-import vaultsnapshot.selection.SnapshotObject;
+import vaultsnapshot.selection.SnapshotInBucket;
 import vaultsnapshot.selection.SnapshotSelector;
 import vaultsnapshot.selection.SnapshotUnsealer;
 import vaultsnapshot.selection.TemporarySnapshot;
@@ -170,12 +170,12 @@ final class VerifyCommand implements Callable<Integer> {
 
   private Finding verify(CatalogConnection store, SnapshotName name)
       throws IOException, InterruptedException {
-    ObjectVersion version = SnapshotObject.select(store, name).version();
+    BucketObject version = SnapshotInBucket.select(store, name).version();
     ProgressLine progress = new ProgressLine(context);
     try {
       return new StoredSnapshotCheck(
               store.catalog().until(Deadlines.transfer()),
-              progress.forStage(name.stamp(), version.stored().sizeBytes()))
+              progress.forStage(name.stamp(), version.sizeBytes()))
           .check(name, version);
     } finally {
       progress.clear();

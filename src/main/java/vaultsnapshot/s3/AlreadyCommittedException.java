@@ -4,9 +4,9 @@ package vaultsnapshot.s3;
 public final class AlreadyCommittedException extends BucketException {
   private static final long serialVersionUID = 1L;
 
-  private final transient StoredSnapshot existing;
+  private final transient BucketObject existing;
 
-  AlreadyCommittedException(StoredSnapshot existing, Throwable cause) {
+  AlreadyCommittedException(BucketObject existing, Throwable cause) {
     super(
         "%s: run '%s' has already stored a snapshot of %s bytes under this key. It was not overwritten"
             .formatted(
@@ -15,7 +15,7 @@ public final class AlreadyCommittedException extends BucketException {
     this.existing = existing;
   }
 
-  public StoredSnapshot existing() {
+  public BucketObject existing() {
     return existing;
   }
 }

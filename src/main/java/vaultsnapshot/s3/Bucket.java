@@ -28,6 +28,7 @@ import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.ChecksumMode;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
@@ -105,7 +106,7 @@ public final class Bucket {
    * Returns the current version of an object, or nothing if it doesn't exist. S3 answers the same
    * if the bucket doesn't exist.
    */
-  public Optional<ObjectVersion> head(String key) throws BucketException, InterruptedException {
+  public Optional<BucketObject> head(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
         HeadObjectRequest.builder()
             .bucket(settings.bucket())
@@ -120,7 +121,7 @@ public final class Bucket {
     }
     return head.isEmpty()
         ? Optional.empty()
-        : Optional.of(ObjectVersion.of(settings, key, head.get()));
+        : Optional.of(BucketObject.of(settings, key, head.get()));
   }
 
   /** Returns whether an object existed and was deleted. Only buckets with versions know this. */
@@ -171,9 +172,9 @@ public final class Bucket {
   }
 
   /** Opens exactly this version, from a byte to its end. The caller closes the stream. */
-  ResponseInputStream<GetObjectResponse> open(ObjectVersion version, long from)
+  ResponseInputStream<GetObjectResponse> open(BucketObject version, long from)
       throws BucketException, InterruptedException {
-    GetObjectRequest.Builder request = get(version.stored().key()).ifMatch(version.eTag());
+    GetObjectRequest.Builder request = get(version.key()).ifMatch(version.eTag());
     return send((from > 0 ? request.range("bytes=" + from + "-") : request).build(), s3::getObject);
   }
 
@@ -374,12 +375,8 @@ public final class Bucket {
         .build();
   }
 
-  /**
-   * Makes an uploaded object visible, unless the key exists, or S3 received other bytes.
-   *
-   * @return the version id, if the bucket keeps versions
-   */
-  Optional<String> complete(
+  /** Makes an uploaded object visible, unless the key exists, or S3 received other bytes. */
+  CompleteMultipartUploadResponse complete(
       String key, String uploadId, List<CompletedPart> parts, long sizeBytes, String crc32c)
       throws BucketException, InterruptedException {
     CompleteMultipartUploadRequest request =
@@ -393,7 +390,7 @@ public final class Bucket {
             .mpuObjectSize(sizeBytes)
             .ifNoneMatch("*")
             .build();
-    return version(send(request, s3::completeMultipartUpload).versionId());
+    return send(request, s3::completeMultipartUpload);
   }
 
   /** Deletes the parts of an upload. Don't call this if a commit may have succeeded. */

@@ -19,7 +19,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   private static final int MAX_BREAKS = 5;
 
   private final Bucket bucket;
-  private final ObjectVersion version;
+  private final BucketObject version;
 
   /** Another thread can close the current connection. */
   private final AtomicReference<ResponseInputStream<GetObjectResponse>> body;
@@ -33,7 +33,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
    *
    * @param bucket its deadline says when to stop opening new connections
    */
-  public ResumingObjectReader(Bucket bucket, ObjectVersion version)
+  public ResumingObjectReader(Bucket bucket, BucketObject version)
       throws BucketException, InterruptedException {
     this.bucket = bucket;
     this.version = version;
@@ -41,7 +41,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   }
 
   public long sizeBytes() {
-    return version.stored().sizeBytes();
+    return version.sizeBytes();
   }
 
   /**
@@ -98,6 +98,6 @@ public final class ResumingObjectReader extends BulkReadInputStream {
 
   private String message(Exception failure) {
     return "%s: reading stopped after %s of %s bytes: %s"
-        .formatted(version.stored().location(), readBytes, sizeBytes(), failure);
+        .formatted(version.location(), readBytes, sizeBytes(), failure);
   }
 }

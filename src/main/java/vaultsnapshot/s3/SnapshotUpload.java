@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 
@@ -50,7 +51,7 @@ public final class SnapshotUpload extends OutputStream {
    * Starts an upload.
    *
    * @param bucket its deadline says when to stop sending parts
-   * @param metadata must contain {@value StoredSnapshot#RUN_ID}. S3 accepts up to 2 KB of ASCII
+   * @param metadata must contain {@value BucketObject#RUN_ID}. S3 accepts up to 2 KB of ASCII
    */
   public SnapshotUpload(
       Bucket bucket, String key, Map<String, String> metadata, PartBuffers buffers)
@@ -106,34 +107,37 @@ public final class SnapshotUpload extends OutputStream {
    * @throws UnclearCommitException if S3 may store the snapshot, although it gave no clear answer
    * @throws BucketException if S3 refused the commit
    */
-  public StoredSnapshot commit(long sizeBytes, String crc32c, Instant deadline)
+  public BucketObject commit(long sizeBytes, String crc32c, Instant deadline)
       throws IOException, InterruptedException {
     List<CompletedPart> completed = completedParts();
     canAbort = false;
     try {
-      Optional<String> versionId =
+      CompleteMultipartUploadResponse answer =
           bucket
               .until(deadline.minus(lookupTime(deadline)))
               .complete(key, created.uploadId(), completed, sizeBytes, crc32c);
-      return new StoredSnapshot(
+      return new BucketObject(
           bucket.settings().bucket(),
           key,
-          versionId,
+          Bucket.version(answer.versionId()),
+          answer.eTag(),
           sizeBytes,
           Optional.of(crc32c),
           metadata,
+          BucketObject.STANDARD,
+          BucketObject.Availability.READABLE,
           Optional.empty());
     } catch (BucketException failure) {
       return lookUpAfter(failure, sizeBytes, crc32c, deadline);
     }
   }
 
-  private StoredSnapshot lookUpAfter(
+  private BucketObject lookUpAfter(
       BucketException failure, long sizeBytes, String crc32c, Instant deadline)
       throws BucketException, InterruptedException {
-    Optional<StoredSnapshot> found;
+    Optional<BucketObject> found;
     try {
-      found = bucket.until(deadline).head(key).map(ObjectVersion::stored);
+      found = bucket.until(deadline).head(key);
     } catch (BucketException lookupFailure) {
       throw new UnclearCommitException(failure, lookupFailure);
     }
@@ -141,13 +145,11 @@ public final class SnapshotUpload extends OutputStream {
       // S3 gave no answer, so it may still complete the upload.
       throw new UnclearCommitException(failure);
     }
-    Optional<StoredSnapshot> own =
+    Optional<BucketObject> own =
         found.filter(existing ->
             existing.sizeBytes() == sizeBytes
                 && existing.crc32c().equals(Optional.of(crc32c))
-                && existing
-                    .runId()
-                    .equals(Optional.ofNullable(metadata.get(StoredSnapshot.RUN_ID))));
+                && existing.runId().equals(Optional.ofNullable(metadata.get(BucketObject.RUN_ID))));
     if (own.isPresent()) {
       return own.get();
     }

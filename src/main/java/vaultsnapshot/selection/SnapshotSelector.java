@@ -29,7 +29,7 @@ public final class SnapshotSelector {
       return SnapshotFile.select(file.get());
     }
     CatalogConnection store = CatalogConnection.openFor(context, argument);
-    return SnapshotObject.select(store, name(context, store, argument));
+    return SnapshotInBucket.select(store, name(context, store, argument));
   }
 
   /** Returns the name of the snapshot in {@code store} that {@code argument} selects. */

@@ -13,8 +13,8 @@ import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.catalog.TestReceipts;
 import vaultsnapshot.catalog.Tier;
 import vaultsnapshot.fakes.SyntheticSnapshot;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.FakeBucket;
-import vaultsnapshot.s3.StoredSnapshot;
 
 /** Puts snapshots and receipts into a bucket, as scheduled backups do. */
 final class StoredSnapshots {
@@ -31,7 +31,7 @@ final class StoredSnapshots {
   void add(Instant scheduledAt) throws IOException, InterruptedException {
     SnapshotName name = name(scheduledAt);
     bucket.put(name.key(), archive.toByteArray(), Map.of("cluster-id", CLUSTER_ID));
-    StoredSnapshot stored = bucket.catalog().find(name).orElseThrow();
+    BucketObject stored = bucket.catalog().find(name).orElseThrow();
     bucket.put(name.receiptKey(), receipt(name, stored).getBytes(UTF_8), Map.of());
   }
 
@@ -46,7 +46,7 @@ final class StoredSnapshots {
     return new SnapshotName(FakeBucket.SETTINGS.cluster(), scheduledAt, Optional.empty());
   }
 
-  private String receipt(SnapshotName name, StoredSnapshot stored) {
+  private String receipt(SnapshotName name, BucketObject stored) {
     JsonObject receipt = JsonParser.parseString(TestReceipts.minimal().toJson()).getAsJsonObject();
     receipt.addProperty("cluster", name.cluster());
     receipt.addProperty("clusterId", CLUSTER_ID);

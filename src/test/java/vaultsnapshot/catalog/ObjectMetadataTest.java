@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.s3.StoredSnapshot;
+import vaultsnapshot.s3.BucketObject;
 
 final class ObjectMetadataTest {
   @Test
@@ -23,14 +23,17 @@ final class ObjectMetadataTest {
     assertThat(ObjectMetadata.integer(stored(text), ObjectMetadata.KEY_SHARES)).isEmpty();
   }
 
-  private static StoredSnapshot stored(String keyShares) {
-    return new StoredSnapshot(
+  private static BucketObject stored(String keyShares) {
+    return new BucketObject(
         "bucket",
         "production/20261122T020000Z.snap",
         Optional.empty(),
+        "etag",
         1,
         Optional.empty(),
         Map.of(ObjectMetadata.KEY_SHARES, keyShares),
+        "STANDARD",
+        BucketObject.Availability.READABLE,
         Optional.empty());
   }
 }

@@ -38,12 +38,11 @@ import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.s3.AlreadyCommittedException;
 import vaultsnapshot.s3.Bucket;
 import vaultsnapshot.s3.BucketException;
-import vaultsnapshot.s3.ObjectVersion;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.PartBuffers;
 import vaultsnapshot.s3.ResumingObjectReader;
 import vaultsnapshot.s3.S3Clients;
 import vaultsnapshot.s3.SnapshotUpload;
-import vaultsnapshot.s3.StoredSnapshot;
 import vaultsnapshot.stream.Crc32c;
 
 /** Tests the catalog against LocalStack, over TLS, with the S3 client of the function. */
@@ -86,7 +85,7 @@ final class SnapshotCatalogIT {
   @ValueSource(booleans = {true, false})
   void snapshotIsStoredWithChecksumAndMetadata(boolean large) throws Exception {
     byte[] snapshot = large ? LARGE : SMALL;
-    StoredSnapshot stored = store(NAME, snapshot, METADATA);
+    BucketObject stored = store(NAME, snapshot, METADATA);
     assertThat(stored.versionId()).isPresent();
 
     HeadObjectResponse head =
@@ -97,7 +96,7 @@ final class SnapshotCatalogIT {
     assertThat(head.checksumCRC32C()).isEqualTo(stored.crc32c().orElseThrow());
     assertThat(head.metadata()).isEqualTo(METADATA);
 
-    StoredSnapshot found = catalog.find(NAME).orElseThrow();
+    BucketObject found = catalog.find(NAME).orElseThrow();
     assertThat(found).usingRecursiveComparison().ignoringFields("lastModified").isEqualTo(stored);
     assertThat(readBack(NAME)).isEqualTo(snapshot);
     assertThat(unfinishedUploads()).isZero();
@@ -180,7 +179,7 @@ final class SnapshotCatalogIT {
     SnapshotCatalog lockedCatalog = new SnapshotCatalog(new Bucket(s3, locked, soon()));
     try (SnapshotUpload upload = lockedCatalog.startUpload(NAME, METADATA, BUFFERS)) {
       send(upload, LARGE);
-      StoredSnapshot stored = commit(upload, LARGE);
+      BucketObject stored = commit(upload, LARGE);
       assertThat(
               s3.headObject(head -> head.bucket(locked.bucket()).key(stored.key()))
                   .objectLockMode())
@@ -243,7 +242,7 @@ final class SnapshotCatalogIT {
         .contains("retention", "weekly");
   }
 
-  private StoredSnapshot store(SnapshotName name, byte[] snapshot, Map<String, String> metadata)
+  private BucketObject store(SnapshotName name, byte[] snapshot, Map<String, String> metadata)
       throws IOException, InterruptedException {
     try (SnapshotUpload upload = catalog.startUpload(name, metadata, BUFFERS)) {
       send(upload, snapshot);
@@ -257,13 +256,13 @@ final class SnapshotCatalogIT {
     upload.sendRemainingParts();
   }
 
-  private static StoredSnapshot commit(SnapshotUpload upload, byte[] snapshot)
+  private static BucketObject commit(SnapshotUpload upload, byte[] snapshot)
       throws IOException, InterruptedException {
     return upload.commit(snapshot.length, Crc32c.of(snapshot, snapshot.length), soon());
   }
 
   private byte[] readBack(SnapshotName name) throws IOException, InterruptedException {
-    ObjectVersion version = catalog.findVersion(name).orElseThrow();
+    BucketObject version = catalog.find(name).orElseThrow();
     try (ResumingObjectReader object = catalog.open(version)) {
       return object.readAllBytes();
     }

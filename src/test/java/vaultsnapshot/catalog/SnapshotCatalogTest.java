@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.s3.Bucket;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.FakeBucket;
-import vaultsnapshot.s3.StoredSnapshot;
 
 final class SnapshotCatalogTest {
   private static final String KEY = "prod/20261122T020000Z.snap";
@@ -49,13 +49,16 @@ final class SnapshotCatalogTest {
     bucket.put(KEY, CONTENT, Map.of("run-id", "run-1"));
     assertThat(catalog.find(NAME))
         .contains(
-            new StoredSnapshot(
+            new BucketObject(
                 "backups",
                 KEY,
                 Optional.of("version-of-20261122T020000Z.snap"),
+                "\"bb6cb5c68df4652941caf652a366f2d8\"",
                 CONTENT.length,
                 Optional.of("z/fVag=="),
                 Map.of("run-id", "run-1"),
+                "STANDARD",
+                BucketObject.Availability.READABLE,
                 Optional.empty()));
     assertThat(header(bucket.received(HEAD).getFirst(), "x-amz-checksum-mode"))
         .isEqualTo("ENABLED");

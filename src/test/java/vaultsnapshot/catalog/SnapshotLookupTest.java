@@ -11,8 +11,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.FakeBucket;
-import vaultsnapshot.s3.ObjectVersion;
 
 final class SnapshotLookupTest {
   private static final byte[] CONTENT = {1};
@@ -48,9 +48,9 @@ final class SnapshotLookupTest {
   void archivedSnapshotIsListedButNotReadable() throws Exception {
     SnapshotName name = catalog.name("20261122T020000Z").orElseThrow();
     bucket.put(name.key(), CONTENT, Map.of());
-    assertThat(catalog.findVersion(name).map(ObjectVersion::isReadable)).contains(true);
+    assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(true);
     bucket.header(name.key(), "x-amz-storage-class", "GLACIER");
-    assertThat(catalog.findVersion(name).map(ObjectVersion::isReadable)).contains(false);
+    assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(false);
     assertThat(catalog.list()).hasSize(1);
   }
 

@@ -109,7 +109,7 @@ final class ResumingObjectReaderTest {
 
   @Test
   void earlyCloseReleasesTheConnection() throws Exception {
-    ObjectVersion version = version();
+    BucketObject version = version();
     for (int i = 0; i < 10; i++) {
       bucket.catalog().open(version).close();
     }
@@ -129,7 +129,7 @@ final class ResumingObjectReaderTest {
 
   @Test
   void readingFailsIfObjectWasReplacedBefore() throws Exception {
-    ObjectVersion version = version();
+    BucketObject version = version();
     bucket.put(KEY, "another".getBytes(StandardCharsets.UTF_8), Map.of());
     assertThatThrownBy(() -> bucket.catalog().open(version))
         .is(PERMANENT)
@@ -148,8 +148,8 @@ final class ResumingObjectReaderTest {
     return bucket.catalog().open(version());
   }
 
-  private ObjectVersion version() throws IOException, InterruptedException {
-    return bucket.catalog().findVersion(NAME).orElseThrow();
+  private BucketObject version() throws IOException, InterruptedException {
+    return bucket.catalog().find(NAME).orElseThrow();
   }
 
   private static MockResponse chunked(String body) {

@@ -49,13 +49,16 @@ final class SnapshotUploadTest {
       assertThat(bucket.requests(UPLOAD_PART)).hasSize(3);
       assertThat(commit(upload, LARGE))
           .isEqualTo(
-              new StoredSnapshot(
+              new BucketObject(
                   "backups",
                   KEY,
                   Optional.of("version-of-20261122T020000Z.snap"),
+                  "\"whole\"",
                   LARGE.length,
                   Optional.of(crc32c(LARGE)),
                   METADATA,
+                  "STANDARD",
+                  BucketObject.Availability.READABLE,
                   Optional.empty()));
     }
     assertThat(bucket.content(KEY)).isEqualTo(LARGE);
@@ -334,11 +337,11 @@ final class SnapshotUploadTest {
     }
   }
 
-  private static StoredSnapshot commit(SnapshotUpload upload, byte[] snapshot) throws Exception {
+  private static BucketObject commit(SnapshotUpload upload, byte[] snapshot) throws Exception {
     return commit(upload, snapshot, 60);
   }
 
-  private static StoredSnapshot commit(SnapshotUpload upload, byte[] snapshot, int seconds)
+  private static BucketObject commit(SnapshotUpload upload, byte[] snapshot, int seconds)
       throws Exception {
     return upload.commit(snapshot.length, crc32c(snapshot), Instant.now().plusSeconds(seconds));
   }

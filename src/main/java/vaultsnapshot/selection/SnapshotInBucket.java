@@ -7,28 +7,28 @@ import java.util.Optional;
 import vaultsnapshot.catalog.ObjectMetadata;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.errors.ExplainedException;
-import vaultsnapshot.s3.ObjectVersion;
+import vaultsnapshot.s3.BucketObject;
 
 /** One version of a snapshot in S3. */
-public record SnapshotObject(CatalogConnection store, SnapshotName name, ObjectVersion version)
+public record SnapshotInBucket(CatalogConnection store, SnapshotName name, BucketObject version)
     implements SelectedSnapshot {
   /** Selects the current version. */
-  public static SnapshotObject select(CatalogConnection store, SnapshotName name)
+  public static SnapshotInBucket select(CatalogConnection store, SnapshotName name)
       throws IOException, InterruptedException {
-    ObjectVersion version =
+    BucketObject version =
         store
             .catalog()
-            .findVersion(name)
+            .find(name)
             .orElseThrow(() ->
                 new ExplainedException(
                     "%s doesn't exist. To see all snapshots, run 'vault-snapshot list'."
                         .formatted(store.settings().location(name.key()))));
-    return new SnapshotObject(store, name, version);
+    return new SnapshotInBucket(store, name, version);
   }
 
   @Override
   public String location() {
-    return version.stored().location();
+    return version.location();
   }
 
   @Override
@@ -38,22 +38,22 @@ public record SnapshotObject(CatalogConnection store, SnapshotName name, ObjectV
 
   @Override
   public long sizeBytes() {
-    return version.stored().sizeBytes();
+    return version.sizeBytes();
   }
 
   @Override
   public Optional<Instant> takenAt() {
-    return Optional.of(ObjectMetadata.takenAt(name, version.stored()));
+    return Optional.of(ObjectMetadata.takenAt(name, version));
   }
 
   @Override
   public Optional<String> clusterId() {
-    return version.stored().clusterId();
+    return version.clusterId();
   }
 
   @Override
   public Optional<String> cluster() {
-    return clusterId().map(_ -> ObjectMetadata.describeCluster(version.stored()));
+    return clusterId().map(_ -> ObjectMetadata.describeCluster(version));
   }
 
   @Override
@@ -61,11 +61,7 @@ public record SnapshotObject(CatalogConnection store, SnapshotName name, ObjectV
     if (!version.isReadable()) {
       throw new ExplainedException(
           "%s can't be read, because it is archived in %s. Run the command below and wait until S3 has restored the object, which takes up to 12 hours. Then try again.\n  aws s3api restore-object --bucket %s --key %s --restore-request Days=7"
-              .formatted(
-                  location(),
-                  version.availability().storageClass(),
-                  version.stored().bucket(),
-                  version.stored().key()));
+              .formatted(location(), version.storageClass(), version.bucket(), version.key()));
     }
     return store.catalog().until(deadline).open(version);
   }

@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.s3.ObjectVersion.Availability;
+import vaultsnapshot.s3.BucketObject.Availability;
 
-final class ObjectVersionTest {
+final class BucketObjectTest {
   @AutoClose private final FakeBucket bucket = new FakeBucket();
 
   @ParameterizedTest
@@ -33,7 +33,7 @@ final class ObjectVersionTest {
       String archiveStatus,
       String restore,
       String expectedClass,
-      Availability.State expectedState)
+      Availability expectedState)
       throws Exception {
     bucket.put("key", new byte[1], Map.of());
     Map<String, String> headers = new HashMap<>();
@@ -42,7 +42,8 @@ final class ObjectVersionTest {
     headers.put("x-amz-restore", restore);
     headers.values().removeIf(Objects::isNull);
     headers.forEach((name, value) -> bucket.header("key", name, value));
-    assertThat(bucket.bucket(FakeBucket.SETTINGS).head("key").orElseThrow().availability())
-        .isEqualTo(new Availability(expectedClass, expectedState));
+    assertThat(bucket.bucket(FakeBucket.SETTINGS).head("key").orElseThrow())
+        .extracting(BucketObject::storageClass, BucketObject::availability)
+        .containsExactly(expectedClass, expectedState);
   }
 }
