@@ -20,11 +20,13 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
+import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.selection.SnapshotUnsealer;
 import vaultsnapshot.selection.TemporarySnapshot;
 import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.terminal.SafeOutput;
 import vaultsnapshot.terminal.TextTable;
 import vaultsnapshot.text.Printable;
 
@@ -155,7 +157,7 @@ final class KvCommand {
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = SnapshotUnsealer.unseal(context, file.read())) {
-      KvSecret secret = secrets(opened).read(SecretPath.strip(path), version);
+      KvSecret secret = read(secrets(opened), path, version);
       if (field.isPresent()) {
         printField(secret, field.get());
       } else if (format == Format.json) {
@@ -168,22 +170,35 @@ final class KvCommand {
     return ExitCode.SUCCESS;
   }
 
+  /** Blanks at the end of a path count only if the snapshot has such a name. */
+  private static KvSecret read(KvSecrets secrets, String path, Optional<Long> version)
+      throws IOException, InterruptedException {
+    try {
+      return secrets.read(path.replaceFirst("/$", ""), version);
+    } catch (MissingFromSnapshotException missing) {
+      if (path.equals(path.strip())) {
+        throw missing;
+      }
+      return secrets.read(SecretPath.strip(path), version);
+    }
+  }
+
   enum Format {
     table,
     json
   }
 
-  private void printField(KvSecret secret, String name) throws IOException {
+  private void printField(KvSecret secret, String name) throws IOException, InterruptedException {
     if (!secret.data().has(name)) {
       throw new ExplainedException(
           "%s has no field '%s'. Its fields are: %s"
               .formatted(
                   secret.path(), name, Printable.line(String.join(", ", secret.data().keySet()))));
     }
-    // Programs need the exact value.
-    context
-        .out()
-        .writeBytes((text(secret.data().get(name)) + "\n").getBytes(StandardCharsets.UTF_8));
+    String value = text(secret.data().get(name)) + "\n";
+    // Programs need the exact value, but a terminal would obey its control characters.
+    String shown = SafeOutput.isTerminal() ? Printable.lines(value) : value;
+    context.out().writeBytes(shown.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Prints the same JSON as Vault's API, without the fields that describe the request. */

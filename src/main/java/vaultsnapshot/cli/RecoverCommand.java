@@ -26,6 +26,7 @@ import vaultsnapshot.recover.Advice;
 import vaultsnapshot.recover.Recovery;
 import vaultsnapshot.recover.RecoveryRequest;
 import vaultsnapshot.recover.Selection;
+import vaultsnapshot.selection.KmsKeyChange;
 import vaultsnapshot.selection.OlderSnapshots;
 import vaultsnapshot.selection.SnapshotFile;
 import vaultsnapshot.selection.SnapshotSelector;
@@ -133,7 +134,9 @@ final class RecoverCommand implements Callable<Integer> {
   private boolean recover(RecoveryRequest request, SealStatus cluster, URI address)
       throws IOException, InterruptedException {
     List<Selection> absent;
+    String location;
     try (TemporarySnapshot file = TemporarySnapshot.fetch(context, snapshot.argument())) {
+      location = file.location();
       SealedSnapshot sealed = file.read();
       Optional<Advice> advice =
           file.isFrom(cluster.clusterId()) ? request.adviceFor(sealed.takenAt()) : Optional.empty();
@@ -141,14 +144,14 @@ final class RecoverCommand implements Callable<Integer> {
         context.out().println(paths.getFirst() + ": " + advice.get().text());
         return advice.get().isUnchanged();
       }
-      try (OpenSnapshot opened = unseal(sealed)) {
+      try (OpenSnapshot opened = unseal(file, sealed)) {
         describeOtherCluster(opened, cluster, address).ifPresent(context.out()::println);
         Recovery recovery = recover(request, file, opened, address);
         recovery.absent().values().forEach(context.err()::println);
         absent = List.copyOf(recovery.absent().keySet());
       }
     }
-    return (absent.isEmpty() || searchOlder(request.with(absent), address)) && complete;
+    return (absent.isEmpty() || searchOlder(request.with(absent), location, address)) && complete;
   }
 
   private String namespace() {
@@ -156,7 +159,12 @@ final class RecoverCommand implements Callable<Integer> {
   }
 
   /** Asks for the unseal keys only once, unless the cluster was rekeyed between the snapshots. */
-  private OpenSnapshot unseal(SealedSnapshot sealed) throws IOException, InterruptedException {
+  private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
+      throws IOException, InterruptedException {
+    Optional<String> otherKey = KmsKeyChange.describe(context, file);
+    if (otherKey.isPresent() && !isConfirmed(otherKey.get() + "\nUse this snapshot? [y/N]")) {
+      throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
+    }
     OpenSnapshot opened = SnapshotUnsealer.unseal(context, sealed, "unseal key", unsealKeys);
     unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
     unsealKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
@@ -169,13 +177,13 @@ final class RecoverCommand implements Callable<Integer> {
    *
    * @return whether they have all paths
    */
-  private boolean searchOlder(RecoveryRequest request, URI address)
+  private boolean searchOlder(RecoveryRequest request, String location, URI address)
       throws IOException, InterruptedException {
     if (SnapshotFile.find(snapshot.argument()).isPresent()
         || SnapshotSelector.until(snapshot.argument()).isEmpty()) {
       return false;
     }
-    OlderSnapshots older = OlderSnapshots.before(context, takenAt);
+    OlderSnapshots older = OlderSnapshots.before(context, location);
     if (older.isEmpty()
         || !isConfirmed("Search %s, the newest first? [y/N]".formatted(older.describe()))) {
       return false;
@@ -196,7 +204,7 @@ final class RecoverCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     boolean read = false;
     try (TemporarySnapshot file = TemporarySnapshot.fetch(context, key);
-        OpenSnapshot opened = unseal(file.read())) {
+        OpenSnapshot opened = unseal(file, file.read())) {
       read = true;
       return List.copyOf(recover(request, file, opened, address).absent().keySet());
     } catch (ExplainedException failure) {

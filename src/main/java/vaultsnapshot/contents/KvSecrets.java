@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.text.Printable;
 
 /** Reads the KV secrets of a namespace in a snapshot. */
 public final class KvSecrets {
@@ -220,8 +221,8 @@ public final class KvSecrets {
         });
     if (similar.contains(folder)) {
       return new ExplainedException(
-          "%s is a folder. List its secrets with 'kv list', or recover all of them with 'recover %s'."
-              .formatted(path, folder));
+          "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: vault-snapshot recover %s"
+              .formatted(path, Printable.shellWord(folder)));
     }
     if (similar.contains(withoutData)) {
       return new ExplainedException(

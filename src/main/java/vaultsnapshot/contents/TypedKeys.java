@@ -15,7 +15,8 @@ public final class TypedKeys implements AutoCloseable {
   /** With more keys, trying all combinations would take too long. */
   private static final int MAX_KEYS = 12;
 
-  private static final int MIN_PGP_BYTES = 80;
+  /** No other form of a key is this long. */
+  private static final int MIN_PGP_BYTES = 120;
 
   private final SealedSnapshot snapshot;
   private final int required;
@@ -56,11 +57,19 @@ public final class TypedKeys implements AutoCloseable {
     return found.isEmpty() ? problem : Optional.empty();
   }
 
-  private static byte[] decode(byte[] text) {
+  /** Decodes the base64 after a name such as {@code unseal-key:}. */
+  private static byte[] decode(byte[] line) {
+    int start = line.length;
+    while (start > 0 && line[start - 1] != ':') {
+      start--;
+    }
+    byte[] value = Arrays.copyOfRange(line, start, line.length);
     try {
-      return Base64.getMimeDecoder().decode(text);
+      return Base64.getMimeDecoder().decode(value);
     } catch (IllegalArgumentException notBase64) {
       return new byte[0];
+    } finally {
+      Arrays.fill(value, (byte) 0);
     }
   }
 
@@ -73,9 +82,8 @@ public final class TypedKeys implements AutoCloseable {
           ? "It is a recovery key, which can't open a snapshot. Enter the key in the server's configuration."
           : "It belongs to a cluster with another number of unseal keys.";
     }
-    // The first bit marks a packet of OpenPGP.
-    return decoded.length > MIN_PGP_BYTES && decoded[0] < 0
-        ? "It is encrypted with PGP. Decrypt it first: echo KEY | base64 -d | gpg -d"
+    return decoded.length > MIN_PGP_BYTES
+        ? "It is too long. If it is encrypted with PGP, decrypt its base64 form with 'base64 -d | gpg -d'."
         : "Enter the complete key, in hexadecimal or base64.";
   }
 
@@ -111,7 +119,14 @@ public final class TypedKeys implements AutoCloseable {
    * @throws WrongKeyException if no combination of the keys opens it
    */
   public OpenSnapshot open() throws IOException {
-    return open(List.of(), 0);
+    try {
+      return open(List.of(), 0);
+    } catch (WrongKeyException wrong) {
+      throw isStatic
+          ? new WrongKeyException(
+              "This key doesn't open the snapshot. Enter the key that was in the server's configuration at that time, not a recovery key.")
+          : wrong;
+    }
   }
 
   /** Tries all combinations that begin with {@code chosen} and continue with later keys. */

@@ -8,6 +8,7 @@ import vaultsnapshot.contents.Content;
 import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.http.VaultException;
 
@@ -42,8 +43,8 @@ record KvItems(
         && name.matches("(data|metadata)/.+")
         && !selection.target().equals(selection.path())) {
       throw new ExplainedException(
-          "--to contains a part of the API's path. Type %s%s."
-              .formatted(engine.path(), name.replaceFirst("^[^/]+/", "")));
+          "--to contains a part of the API's path. Type %s."
+              .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
     }
     JsonObject config = engine.exists() ? readConfig(api, engine) : engineSettings;
     return new KvItems(api, secrets, selection.path(), version, engineSettings, engine, config);

@@ -17,6 +17,7 @@ import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.recover.Difference.State;
 import vaultsnapshot.text.Json;
+import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.http.VaultException;
 
@@ -134,8 +135,11 @@ final class LiveSecret {
   }
 
   /** Says after which time Vault deletes a new version: the shorter one of both settings. */
-  private static Optional<String> deletion(KvSecret wanted, JsonObject engineConfig) {
-    return Stream.of(wanted.settings(), engineConfig)
+  private Optional<String> deletion(KvSecret wanted, JsonObject engineConfig) {
+    // A secret of KV v1 has no settings, so the present ones stay.
+    JsonObject own =
+        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings();
+    return Stream.of(own, engineConfig)
         .flatMap(settings -> Json.text(settings, DELETE_AFTER).stream())
         .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
         .min(Comparator.comparing(time -> Duration.parse("PT" + time)))
@@ -223,6 +227,6 @@ final class LiveSecret {
   }
 
   private String quotedPath() {
-    return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+    return Printable.shellWord(path);
   }
 }

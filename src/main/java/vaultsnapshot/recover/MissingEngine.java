@@ -3,6 +3,7 @@ package vaultsnapshot.recover;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.contents.KvMount;
 import vaultsnapshot.contents.Mount;
@@ -47,7 +48,8 @@ final class MissingEngine {
             .map(seconds -> " -max-lease-ttl=" + seconds + "s")
             .orElse("");
     return "vault secrets enable -path=%s%s%s %s"
-        .formatted(Printable.line(path.replaceFirst("/$", "")), version, maxTtl, engine.type());
+        .formatted(
+            Printable.shellWord(path.replaceFirst("/$", "")), version, maxTtl, engine.type());
   }
 
   private Optional<String> version() {
@@ -67,6 +69,9 @@ final class MissingEngine {
     version().ifPresent(number -> options.addProperty("version", number));
     body.add("options", options);
     body.add("config", engine.settings());
+    for (String name : List.of("local", "seal_wrap", "external_entropy_access")) {
+      Json.flag(engine.description(), name).ifPresent(on -> body.addProperty(name, on));
+    }
     api.write("sys/mounts/" + path.replaceFirst("/$", ""), body, new JsonObject());
     if (version().equals(Optional.of("2"))) {
       awaitUpgrade();

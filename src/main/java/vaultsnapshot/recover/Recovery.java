@@ -76,7 +76,7 @@ public final class Recovery {
    */
   void add(Selection selection, List<Item> settings, Items items)
       throws IOException, InterruptedException {
-    Source source = new Source(selection, settings, items);
+
     AtomicInteger found = new AtomicInteger();
     TreeSet<String> others = new TreeSet<>();
     Items counted =
@@ -89,10 +89,9 @@ public final class Recovery {
               }
               receiver.accept(item);
             });
-    forEach(
-        new Source(selection, settings, counted),
-        (item, target) -> compare(item, target, !selection.isFolder()));
-    if (found.get() == 0 && (settings.isEmpty() || !selection.isFolder())) {
+    Action compare = (item, target) -> compare(item, target, !selection.isFolder());
+    forEach(new Source(selection, List.of(), counted), compare);
+    if (found.get() == 0) {
       throw new MissingFromSnapshotException(
           "%s isn't in this snapshot. %s"
               .formatted(
@@ -101,12 +100,15 @@ public final class Recovery {
                       ? "Its engine is empty."
                       : "The snapshot has: " + Printable.line(String.join(", ", others))));
     }
-    sources.add(source);
+    forEach(new Source(selection, settings, _ -> {}), compare);
+    sources.add(new Source(selection, settings, items));
   }
 
   /** Notes a path that the snapshot doesn't have. */
   void addAbsent(Selection selection, String reason) {
     absent.put(selection, reason);
+    // An engine is only enabled if it gets something.
+    missingEngines.keySet().retainAll(chosen.keySet());
   }
 
   private void forEach(Source source, Action action) throws IOException, InterruptedException {
@@ -268,7 +270,7 @@ public final class Recovery {
     } catch (ExplainedException outage) {
       open.keySet().forEach(path -> unrecovered.add(path, outage.getMessage()));
     }
-    return "%sRecovered %s.".formatted(describeLosses(), describeResult());
+    return "Recovered %s.\n%s".formatted(describeResult(), describeLosses()).strip();
   }
 
   private String describeResult() {

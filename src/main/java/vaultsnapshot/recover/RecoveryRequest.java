@@ -101,11 +101,11 @@ public record RecoveryRequest(
     try {
       recovery.add(selection, settings, items);
     } catch (MissingFromSnapshotException missing) {
-      if (whole || !selection.isFolder()) {
+      if (whole || selection.equals(selection.stripped())) {
         throw missing;
       }
       try {
-        compare(recovery, snapshot, selection.withoutSlash());
+        compare(recovery, snapshot, selection.stripped());
       } catch (ExplainedException noSingleItem) {
         throw missing;
       }

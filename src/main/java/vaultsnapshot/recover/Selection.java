@@ -17,11 +17,11 @@ public record Selection(String path, String target) {
   public static Selection of(String path, Optional<String> target) {
     String from = Policies.apiPath(path);
     String to = target.map(Policies::apiPath).orElse(from);
+    if (from.endsWith("/")) {
+      return new Selection(from, to.endsWith("/") ? to : to + "/");
+    }
     return new Selection(
-        from,
-        to.endsWith("/") && !from.endsWith("/")
-            ? to + from.substring(from.lastIndexOf('/') + 1)
-            : to);
+        from, to.endsWith("/") ? to + from.substring(from.lastIndexOf('/') + 1) : to);
   }
 
   boolean isFolder() {
@@ -32,8 +32,9 @@ public record Selection(String path, String target) {
     return isFolder() ? this : new Selection(path + "/", target + "/");
   }
 
-  Selection withoutSlash() {
-    return new Selection(path.replaceFirst("/$", ""), target.replaceFirst("/$", ""));
+  /** Removes blanks and a slash at the end, as {@code vault kv get} does. */
+  Selection stripped() {
+    return new Selection(path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""));
   }
 
   /** Returns where an item of the snapshot goes, or nothing if it isn't selected. */

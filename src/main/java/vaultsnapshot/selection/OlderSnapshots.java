@@ -1,7 +1,6 @@
 package vaultsnapshot.selection;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import vaultsnapshot.catalog.ListedSnapshot;
 import vaultsnapshot.terminal.CommandContext;
@@ -22,16 +21,16 @@ public final class OlderSnapshots {
     this.newestFirst = newestFirst;
   }
 
-  /** Lists the snapshots before the one that was taken at {@code time}. */
-  public static OlderSnapshots before(CommandContext context, Instant time)
+  /** Lists the snapshots before one that comes from the bucket. */
+  public static OlderSnapshots before(CommandContext context, String location)
       throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.open(context)) {
       return new OlderSnapshots(
           context,
           store.catalog().list().stream()
-              .filter(snapshot ->
-                  !snapshot.name().scheduledAt().isAfter(time) && !snapshot.name().beforeRestore())
+              .dropWhile(snapshot -> !location.endsWith("/" + snapshot.name().key()))
               .skip(1)
+              .filter(snapshot -> !snapshot.name().beforeRestore())
               .toList());
     }
   }

@@ -4,7 +4,9 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import vaultsnapshot.contents.Seal;
 import vaultsnapshot.contents.SealedSnapshot;
+import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.stream.StagedFile;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.ProgressLine;
@@ -12,6 +14,7 @@ import vaultsnapshot.terminal.ProgressLine;
 /** A verified copy of a snapshot in a temporary file. Closing it deletes the file. */
 public final class TemporarySnapshot implements AutoCloseable {
   private final StagedFile file;
+  private final String location;
   private final Optional<String> clusterId;
   private final long sizeBytes;
   private final ProgressLine progress;
@@ -21,6 +24,7 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   private TemporarySnapshot(StagedFile file, SelectedSnapshot copied, ProgressLine progress) {
     this.file = file;
+    this.location = copied.location();
     this.clusterId = copied.clusterId();
     this.sizeBytes = copied.sizeBytes();
     this.progress = progress;
@@ -47,6 +51,16 @@ public final class TemporarySnapshot implements AutoCloseable {
       file.close();
       throw failure;
     }
+  }
+
+  /** Returns the path or address of the original. */
+  public String location() {
+    return location;
+  }
+
+  /** Reads the seal, which needs no key. */
+  Seal seal() throws IOException {
+    return SnapshotOrigin.readSeal(file.open());
   }
 
   /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */

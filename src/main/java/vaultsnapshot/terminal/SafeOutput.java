@@ -1,5 +1,6 @@
 package vaultsnapshot.terminal;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,16 @@ import vaultsnapshot.text.Printable;
 public final class SafeOutput extends PrintStream {
   public SafeOutput(OutputStream out) {
     super(out, true, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns whether standard output is a terminal. Java only knows if standard input is one too.
+   */
+  public static boolean isTerminal() throws IOException, InterruptedException {
+    ProcessBuilder test =
+        new ProcessBuilder("sh", "-c", "test -t 1").redirectOutput(ProcessBuilder.Redirect.INHERIT);
+    test.environment().clear();
+    return test.start().waitFor() == 0;
   }
 
   @Override

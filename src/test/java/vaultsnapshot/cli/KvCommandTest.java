@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -149,6 +151,45 @@ final class KvCommandTest {
     assertThat(cli.run(keys, "kv", "list", "--snapshot", FILE)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
         .contains("Expected unseal key 3 of 3, each on its own line. Line 2 contains no new");
+  }
+
+  @Test
+  void keysOfAKubernetesSecretAreDecoded() {
+    List<String> encoded =
+        KEYS.stream()
+            .map(key -> "  unseal-key: " + base64(key.getBytes(StandardCharsets.UTF_8)))
+            .toList();
+
+    assertThat(cli.run(encoded, "kv", "list", "--snapshot", FILE)).as(cli::err).isZero();
+  }
+
+  @Test
+  void keyThatIsEncryptedWithPgpIsNamed() {
+    byte[] packet = new byte[370];
+    packet[0] = (byte) 0xc1;
+    for (String line :
+        List.of(
+            base64(packet), "Unseal Key 1: " + base64(packet), HexFormat.of().formatHex(packet))) {
+      cli.run(List.of(line), "kv", "list", "--snapshot", FILE);
+
+      assertThat(cli.err()).contains("If it is encrypted with PGP");
+    }
+  }
+
+  @Test
+  void staticSealAsksForItsKeyAndNamesRecoveryKeys() {
+    String file = OpenableSnapshots.file("static.snap").toString();
+
+    cli.run(KEYS, "kv", "list", "--snapshot", file);
+    assertThat(cli.err()).contains("Expected static seal key", "It is a recovery key");
+
+    // The only recovery key of a cluster is as long as the seal's key.
+    cli.run(List.of(base64(new byte[32])), "kv", "list", "--snapshot", file);
+    assertThat(cli.err()).contains("not a recovery key");
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
   }
 
   @Test

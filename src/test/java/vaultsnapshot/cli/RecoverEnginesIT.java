@@ -1,7 +1,6 @@
 package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -19,10 +18,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.Waiting;
 import vaultsnapshot.text.Json;
@@ -74,6 +73,123 @@ final class RecoverEnginesIT {
     assertThat(decrypt("payments", newest)).isEqualTo("newest");
     recover(cli, "transit/keys/payments", file, "yes", "--to", "transit/keys/payments-old");
     assertThat(decrypt("payments-old", first)).isEqualTo("first");
+  }
+
+  @Test
+  void raisedMinimumVersionOfAKeyIsLoweredAgain() {
+    api.post("sys/mounts/raised", json("{'type': 'transit'}"));
+    api.post("raised/keys/a");
+    JsonObject ciphertext = api.post("raised/encrypt/a", json("{'plaintext': 'aGk='}")).data();
+    String file = snapshot("raised");
+    api.post("raised/keys/a/rotate");
+    api.post("raised/keys/a/config", json("{'min_decryption_version': 2}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "raised/keys/a", file, "yes")).as(cli::err).isZero();
+
+    assertThat(cli.out()).contains("change min_decryption_version");
+    assertThat(api.post("raised/decrypt/a", ciphertext).data())
+        .isEqualTo(json("{'plaintext': 'aGk='}"));
+  }
+
+  @Test
+  void unversionedSecretsAreComparedExactlyAndFitIntoTheUpgradedEngine() {
+    RecoverIT.mount(api, "upgraded", "1");
+    api.post("upgraded/number", json("{'id': 1234567890123456789}"));
+    api.post("upgraded/text", json("{'password': 'old'}"));
+    String file = snapshot("upgraded");
+    api.post("upgraded/number", json("{'id': 1234567890123456788}"));
+    api.delete("upgraded/text");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "upgraded/number", file, "yes", "--overwrite");
+    assertThat(api.get("upgraded/number").data()).hasToString("{\"id\":1234567890123456789}");
+
+    api.post("sys/mounts/upgraded/tune", json("{'options': {'version': '2'}}"));
+    Waiting.until(
+        "the upgrade",
+        Duration.ofSeconds(30),
+        () -> api.statusOf("upgraded/data/number").equals(Optional.of(200)));
+    api.post("upgraded/metadata/text", json("{'delete_version_after': '1h'}"));
+    assertThat(recover(cli, "upgraded/", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .contains("upgraded/text: Vault will delete it after 1h")
+        .doesNotContain("upgraded/number");
+    assertThat(api.get("upgraded/data/text").data().get("data"))
+        .isEqualTo(json("{'password': 'old'}"));
+  }
+
+  @Test
+  void recoveredSecretDoesNotExpireUnannounced() {
+    RecoverIT.mount(api, "expiry", "2");
+    api.post("expiry/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("expiry");
+    api.post("expiry/destroy/app", json("{'versions': [1]}"));
+    api.post("expiry/metadata/app", json("{'delete_version_after': '20s'}"));
+    api.post("expiry/config", json("{'delete_version_after': '2h'}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence("change delete_version_after, Vault will delete it after 2h", "[y/N]");
+    assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
+        .isEqualTo("0s");
+  }
+
+  @Test
+  void blankAtTheEndCountsIfTheNameHasIt() {
+    RecoverIT.mount(api, "blank", "1");
+    api.post("blank/a%20", json("{'name': 'with'}"));
+    api.post("blank/a", json("{'name': 'without'}"));
+    api.post("blank/b", json("{'name': 'b'}"));
+    String file = snapshot("blank");
+    api.delete("blank/a%20");
+    api.delete("blank/b");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    cli.run(answers("yes"), "recover", "blank/a ", "blank/b ", "--snapshot", file);
+
+    assertThat(api.list("blank")).containsExactly("a", "a ", "b");
+    cli.run(answers(), "kv", "get", "blank/a ", "--field", "name", "--snapshot", file);
+    assertThat(cli.out()).isEqualTo("with\n");
+  }
+
+  @Test
+  void engineOfAnAbsentPathStaysDisabled() {
+    for (String engine : List.of("absent", "wanted")) {
+      RecoverIT.mount(api, engine, "2");
+      api.post(engine + "/data/app/db", json("{'data': {'password': 'old'}}"));
+    }
+    api.delete("absent/data/app/db");
+    String file = snapshot("absent");
+    api.delete("sys/mounts/absent");
+    api.delete("sys/mounts/wanted");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(cli.run(answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file))
+        .isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err()).contains("All 1 secrets in absent/app/ were deleted before the snapshot");
+    assertThat(api.get("sys/mounts").data().keySet()).contains("wanted/").doesNotContain("absent/");
+    assertThat(cli.out()).contains("Recovered 2 entries.\nOf wanted/, the older versions");
+  }
+
+  @Test
+  void printedCommandsSurviveAnyName() {
+    RecoverIT.mount(api, "$(id)", "2");
+    api.post("$(id)/data/it's/db", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("quotes");
+    api.delete("$(id)/data/it's/db");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "$(id)/it's/db", file);
+    assertThat(cli.err()).contains("undelete -versions=1 '$(id)/it'\\''s/db'");
+    recover(cli, "$(id)/it's", file);
+    assertThat(cli.err()).contains("is a folder", "vault-snapshot recover '$(id)/it'\\''s/'");
+    api.delete("sys/mounts/$(id)");
+    recover(cli, "$(id)/", file, "no");
+    assertThat(cli.out()).contains("vault secrets enable -path='$(id)' ");
   }
 
   private static void deleteKey(String name) {
@@ -143,6 +259,13 @@ final class RecoverEnginesIT {
     assertThat(cli.out()).contains("Recovered pki/issuer/old.");
     assertThat(api.get("pki/config/issuers").data().get("default"))
         .isEqualTo(after.get("issuer_id"));
+
+    assertThat(recover(cli, "pki/roles/apps", file)).isEqualTo(ExitCode.FAILED);
+    JsonObject role = api.get("pki/roles/apps").data();
+    String withRole = snapshot("role");
+    api.delete("pki/roles/apps");
+    assertThat(recover(cli, "pki/roles/apps", withRole, "yes")).as(cli::err).isZero();
+    assertThat(api.get("pki/roles/apps").data()).isEqualTo(role);
   }
 
   private static X509Certificate certificate(JsonObject answer) throws Exception {
@@ -165,7 +288,7 @@ final class RecoverEnginesIT {
     api.post("sys/policies/acl/changed", json("{'policy': ''}".replace("''", "'# none'")));
 
     TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "sys/policies/acl/apps", file, "yes");
+    recover(cli, "sys/policies/acl/Apps", file, "yes");
     assertThat(api.get("sys/policies/acl/apps").data().get("policy").getAsString()).isEqualTo(text);
     recover(cli, "sys/policies/acl/", file, "yes");
     assertThat(cli.out())
@@ -345,10 +468,8 @@ final class RecoverEnginesIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void namespaceIsRecovered() {
-    assumeThat(InstalledTools.openBao())
-        .as("HashiCorp Vault has namespaces only in Vault Enterprise")
-        .isNotEqualTo(InstalledTools.openBao().resolveSibling("vault"));
     api.post("sys/namespaces/team");
     api.post("team/sys/namespaces/child");
     api.post("team/child/sys/mounts/secret", json("{'type': 'kv', 'options': {'version': '2'}}"));

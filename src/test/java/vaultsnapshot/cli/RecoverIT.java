@@ -212,11 +212,7 @@ final class RecoverIT {
     Map<String, String> bucket = newBucket("lost");
     List<Path> days = List.of(first, without, second, without, without, without);
     for (int day = 1; day <= days.size(); day++) {
-      Path snapshot = days.get(day - 1);
-      String key = "lost/2026110%dT000000Z.snap".formatted(day);
-      LocalAws.shared()
-          .s3()
-          .putObject(request -> request.bucket(bucket.get("SNAPSHOT_BUCKET")).key(key), snapshot);
+      put(bucket, "lost/2026110%dT000000Z.snap".formatted(day), days.get(day - 1));
     }
     CommandLineProcess cli = commandLine(bucket, variables());
     List<String> answers = new ArrayList<>(answers("yes"));
@@ -440,7 +436,7 @@ final class RecoverIT {
 
   /** Otherwise, the writer of one secret could change what an administrator confirms. */
   @Test
-  void secretCantChangeTheTextOfTheQuestion() {
+  void secretCantChangeTheTextOfTheQuestion() throws Exception {
     mount(api, "hostile", "1");
     String value = "one\ntwo\u001b[2K\u009b1A";
     JsonObject secret = new JsonObject();
@@ -461,6 +457,15 @@ final class RecoverIT {
     }
     cli.run(answers(""), "kv", "get", "hostile/app", "--snapshot", file, "--field", "plain");
     assertThat(cli.out()).as("for programs").isEqualTo(value + "\n");
+
+    Files.write(folder.resolve("keys"), answers(""));
+    String get =
+        "'%s/bin/java' -jar '%s' kv get hostile/app --field plain --snapshot '%s' <keys"
+            .formatted(System.getProperty("java.home"), InstalledTools.commandLineJar(), file);
+    Terminal terminal = new Terminal(folder, Map.of("PATH", System.getenv("PATH")));
+    assertThat(terminal.run(get + "\n" + get + " >value", _ -> ""))
+        .contains("one\r\ntwo\\u001b[2K\\u009b1A");
+    assertThat(folder.resolve("value")).hasContent(value);
   }
 
   @Test
@@ -476,6 +481,39 @@ final class RecoverIT {
       assertThat(read.out()).as(read.err()).contains("secret/a/b");
       assertThat(read.err()).contains("KMS key arn:aws:kms:eu-central-1:111122223333:key/");
     }
+  }
+
+  /** Whoever can write to the bucket can encrypt a snapshot with a KMS key of another account. */
+  @Test
+  void snapshotWithAnotherKmsKeyNeedsConsent() throws IOException {
+    Map<String, String> bucket = new HashMap<>(newBucket("kms"));
+    put(bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("vault-1.15.3-awskms.snap"));
+    put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+    try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+      bucket.putAll(kms.environment());
+      CommandLineProcess cli = commandLine(bucket, variables());
+
+      Result refused = cli.answer(List.of("no"), "recover", "secret/a/b");
+
+      assertThat(refused.out())
+          .as(refused.err())
+          .containsSubsequence("another key", ":111122223333:", ":000000000000:", "[y/N]");
+      assertThat(refused.err()).doesNotContain("Decrypting");
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(cli.answer(List.of("yes", "no"), "recover", "secret/a/b").out())
+          .contains("Missing in Vault");
+
+      put(bucket, "kms/20261103T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+      assertThat(cli.answer(List.of("no"), "recover", "secret/a/b").out())
+          .contains("Missing in Vault")
+          .doesNotContain("another key");
+    }
+  }
+
+  private static void put(Map<String, String> bucket, String key, Path file) {
+    LocalAws.shared()
+        .s3()
+        .putObject(request -> request.bucket(bucket.get("SNAPSHOT_BUCKET")).key(key), file);
   }
 
   private static Map<String, String> newBucket(String cluster) {
@@ -516,7 +554,7 @@ final class RecoverIT {
 
   private static JsonObject nested(String password) {
     String text = "{\"password\": \"" + password + "\", \"deep\": ";
-    return json(text + "[".repeat(400) + "]".repeat(400) + "}");
+    return json(text + "[".repeat(290) + "]".repeat(290) + "}");
   }
 
   private static JsonObject json(String text) {

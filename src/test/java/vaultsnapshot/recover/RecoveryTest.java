@@ -67,7 +67,7 @@ final class RecoveryTest {
   void itemsGoToAnotherPath() throws Exception {
     snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old"));
     Recovery recovery = new Recovery(List.of(), false, () -> {}, _ -> {});
-    recovery.add(Selection.of("kv/a/", Optional.of("new/")), List.of(), items());
+    recovery.add(Selection.of("kv/a/", Optional.of("new")), List.of(), items());
     recovery.add(Selection.of("kv/a/1", Optional.of("single/")), List.of(), items());
     recovery.write(progress::add);
     assertThat(live).containsOnlyKeys("new/1", "new/2", "single/1");
