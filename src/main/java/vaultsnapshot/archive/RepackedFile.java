@@ -1,5 +1,7 @@
 package vaultsnapshot.archive;
 
+import static vaultsnapshot.text.Printable.shellWord;
+
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -54,7 +56,7 @@ public final class RepackedFile {
 
   /** Returns the cause and the command that repairs the file, or nothing if it isn't repacked. */
   public static Optional<String> advice(Path file) throws IOException {
-    String name = quote(file.toString());
+    String name = shellWord(file.toString());
     try (InputStream in = Files.newInputStream(file)) {
       byte[] start = in.readNBytes(TarHeader.BLOCK_BYTES);
       if (isTar(start)) {
@@ -67,7 +69,7 @@ public final class RepackedFile {
       ZipEntry zipped = new ZipInputStream(new ByteArrayInputStream(start)).getNextEntry();
       if (zipped != null) {
         return repair(
-            "is a zip archive", "unzip -p %s %s".formatted(name, quote(zipped.getName())));
+            "is a zip archive", "unzip -p %s %s".formatted(name, shellWord(zipped.getName())));
       }
       byte[] content =
           new GZIPInputStream(new SequenceInputStream(new ByteArrayInputStream(start), in))
@@ -81,7 +83,7 @@ public final class RepackedFile {
               "was packed again, with its files in another order. Run this command, and use the new file:\n  mkdir repaired && tar -xzf %s -C repaired && tar -czf repaired.snap -C %s %s %s %s %s"
                   .formatted(
                       name,
-                      quote("repaired/" + firstMember.replaceFirst("[^/]*$", "")),
+                      shellWord("repaired/" + firstMember.replaceFirst("[^/]*$", "")),
                       ArchiveReader.META,
                       ArchiveReader.STATE,
                       ArchiveReader.SUMS,
@@ -106,10 +108,5 @@ public final class RepackedFile {
   private static boolean isTar(byte[] start) {
     return start.length == TarHeader.BLOCK_BYTES
         && new String(start, MAGIC_OFFSET, MAGIC.length(), StandardCharsets.US_ASCII).equals(MAGIC);
-  }
-
-  /** Quotes a name for the shell. */
-  private static String quote(String name) {
-    return name.matches("[\\w@%+=:,./-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 }

@@ -3,11 +3,13 @@ package vaultsnapshot.audit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import vaultsnapshot.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.audit.AuditRecord.Loss;
 import vaultsnapshot.audit.ReadBack.Candidate;
@@ -22,7 +24,7 @@ import vaultsnapshot.catalog.SnapshotListing;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.config.StorageSettings;
-import vaultsnapshot.s3.UnfinishedUpload;
+import vaultsnapshot.telemetry.Log;
 
 /**
  * Checks that all snapshots exist that should, that they are good, and that the bucket protects
@@ -35,21 +37,22 @@ public final class Audit {
   /** The time to store the record after the last snapshot was read. */
   private static final Duration RESERVE = Duration.ofSeconds(10);
 
-  private final AuditDependencies dependencies;
+  private final Log log;
+  private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StorageSettings settings;
-  private final Instant deadline;
+
   private final ProblemList problems;
   private Optional<AuditRecord> previous = Optional.empty();
   private Optional<RetentionDays> appliedDays = Optional.empty();
 
-  /** Creates an audit, to be run once. */
-  public Audit(AuditDependencies dependencies, Instant deadline) {
-    this.dependencies = dependencies;
-    this.catalog = dependencies.catalog().until(deadline);
-    this.settings = dependencies.settings();
-    this.deadline = deadline;
-    this.problems = new ProblemList(dependencies.log());
+  /** Creates an audit, to be run once. It ends by the catalog's deadline. */
+  public Audit(SnapshotCatalog catalog, Log log, InstantSource clock) {
+    this.catalog = catalog;
+    this.log = log;
+    this.clock = clock;
+    this.settings = catalog.bucket().settings();
+    this.problems = new ProblemList(log);
   }
 
   /**
@@ -95,7 +98,8 @@ public final class Audit {
         catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(records.wereDeleted())));
     retention.checkNewest();
     Map<String, String> tags = retention.checkDue();
-    ReadBack readBack = new ReadBack(dependencies, catalog.until(deadline.minus(RESERVE)));
+    ReadBack readBack =
+        new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
     List<AuditedSnapshot> audited = readBack.run(candidates(folder.snapshots()));
     audited.forEach(this::reportDefect);
     AuditRecord record =
@@ -149,7 +153,7 @@ public final class Audit {
 
   private void checkReceipt(ListedSnapshot listed) {
     SnapshotName name = listed.name();
-    if (!listed.hasReceipt() && age(name).compareTo(Backup.MAX_RUN_TIME) > 0) {
+    if (!listed.hasReceipt() && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())) {
       problems.add(
           name.key(),
           "The snapshot has no receipt, because its run was interrupted. To write the receipt, invoke the snapshot function with {\"time\":\"%s\"%s}"
@@ -160,12 +164,12 @@ public final class Audit {
   }
 
   private void checkUploads() throws IOException, InterruptedException {
-    for (UnfinishedUpload upload : catalog.bucket().unfinishedUploads()) {
-      if (Duration.between(upload.startedAt(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
+    for (MultipartUpload upload : catalog.bucket().unfinishedUploads()) {
+      if (Duration.between(upload.initiated(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
         problems.add(
             upload.key(),
             "An upload that began at %s was never completed, and you pay for its parts. Add the lifecycle rule AbortIncompleteMultipartUpload to the bucket, or run: aws s3api abort-multipart-upload --bucket %s --key %s --upload-id %s"
-                .formatted(upload.startedAt(), settings.bucket(), upload.key(), upload.uploadId()));
+                .formatted(upload.initiated(), settings.bucket(), upload.key(), upload.uploadId()));
       }
     }
   }
@@ -200,10 +204,6 @@ public final class Audit {
   }
 
   private Instant now() {
-    return dependencies.clock().instant();
-  }
-
-  private Duration age(SnapshotName name) {
-    return Duration.between(name.scheduledAt(), now());
+    return clock.instant();
   }
 }

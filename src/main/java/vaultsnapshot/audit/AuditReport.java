@@ -1,6 +1,5 @@
 package vaultsnapshot.audit;
 
-import com.google.gson.JsonObject;
 import java.util.List;
 import vaultsnapshot.text.RecordJson;
 
@@ -41,15 +40,6 @@ public record AuditReport(
 
   /** Returns the report as indented JSON. */
   public String toJson() {
-    JsonObject json = new JsonObject();
-    json.addProperty("status", "audited");
-    json.addProperty("passed", passed());
-    json.addProperty("cluster", cluster);
-    json.addProperty("snapshots", snapshots);
-    json.add("problems", RecordJson.tree(problems));
-    json.addProperty("newProblems", newProblems);
-    json.add("readBack", RecordJson.tree(readBack));
-    json.addProperty("notReadBack", notReadBack);
-    return RecordJson.print(json);
+    return RecordJson.printResult("audited", passed(), this);
   }
 }

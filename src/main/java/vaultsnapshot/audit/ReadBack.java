@@ -3,6 +3,7 @@ package vaultsnapshot.audit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.catalog.StoredSnapshotCheck;
 import vaultsnapshot.s3.BucketObject;
+import vaultsnapshot.telemetry.Log;
 
 /**
  * Reads stored snapshots and verifies them, beginning with the one that wasn't read for the longest
@@ -32,7 +34,8 @@ final class ReadBack {
   /** With the default settings, an audit a day reads all snapshots of this age within a week. */
   private static final int MAX_COUNT = 3;
 
-  private final AuditDependencies dependencies;
+  private final Log log;
+  private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StoredSnapshotCheck reader;
   private final List<String> keys = new ArrayList<>();
@@ -53,8 +56,9 @@ final class ReadBack {
   /**
    * @param catalog its deadline says when to stop reading
    */
-  ReadBack(AuditDependencies dependencies, SnapshotCatalog catalog) {
-    this.dependencies = dependencies;
+  ReadBack(SnapshotCatalog catalog, Log log, InstantSource clock) {
+    this.log = log;
+    this.clock = clock;
     this.catalog = catalog;
     this.reader = new StoredSnapshotCheck(catalog, bytes -> {});
   }
@@ -76,7 +80,7 @@ final class ReadBack {
    * @return what is known about each snapshot now
    */
   List<AuditedSnapshot> run(List<Candidate> snapshots) throws InterruptedException {
-    Instant now = now();
+    Instant now = clock.instant();
     List<Candidate> readable =
         snapshots.stream().filter(candidate -> !candidate.listed().isArchived()).toList();
     Stream<Candidate> due =
@@ -96,24 +100,24 @@ final class ReadBack {
 
   private boolean hasTimeFor(Candidate candidate) {
     long expectedMillis = (long) (2 * slowestMillisPerByte * candidate.listed().sizeBytes());
-    return now().plusMillis(expectedMillis).isBefore(catalog.bucket().deadline());
+    return clock.instant().plusMillis(expectedMillis).isBefore(catalog.bucket().deadline());
   }
 
   /** Returns nothing if the time wasn't enough, but may be enough in the next audit. */
   private Optional<AuditedSnapshot> read(Candidate candidate) throws InterruptedException {
-    Instant start = now();
+    Instant start = clock.instant();
     Optional<String> defect;
     try {
       defect = findDefect(candidate.listed().name());
     } catch (IOException | RuntimeException failure) {
-      if (!now().isBefore(catalog.bucket().deadline())) {
+      if (!clock.instant().isBefore(catalog.bucket().deadline())) {
         if (!keys.isEmpty()) {
           return Optional.empty();
         }
         defect = Optional.of(TOO_SLOW);
       } else {
         if (!(failure instanceof IOException)) {
-          dependencies.log().unexpected("Reading a snapshot failed unexpectedly", failure);
+          log.unexpected("Reading a snapshot failed unexpectedly", failure);
         }
         defect = Optional.of("The audit couldn't read the snapshot: " + Failures.message(failure));
       }
@@ -122,12 +126,12 @@ final class ReadBack {
     slowestMillisPerByte =
         Math.max(
             slowestMillisPerByte,
-            (double) Duration.between(start, now()).toMillis()
+            (double) Duration.between(start, clock.instant()).toMillis()
                 / Math.max(1, candidate.listed().sizeBytes()));
     AuditedSnapshot before = candidate.audited();
     return Optional.of(
         new AuditedSnapshot(
-            before.key(), before.storedAt(), Optional.of(now()), before.tag(), defect));
+            before.key(), before.storedAt(), Optional.of(clock.instant()), before.tag(), defect));
   }
 
   private Optional<String> findDefect(SnapshotName name) throws IOException, InterruptedException {
@@ -143,15 +147,11 @@ final class ReadBack {
     if (!defects.isEmpty()) {
       return Optional.of(
           "The snapshot is damaged or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
-              .formatted(String.join("; ", defects), dependencies.settings().bucket(), name.key()));
+              .formatted(String.join("; ", defects), version.get().bucket(), name.key()));
     }
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
             "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/configuration.md).")
         : Optional.empty();
-  }
-
-  private Instant now() {
-    return dependencies.clock().instant();
   }
 }

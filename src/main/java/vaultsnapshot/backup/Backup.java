@@ -30,9 +30,11 @@ public final class Backup {
   private static final Duration MAX_COMPARISON_TIME = Duration.ofSeconds(60);
 
   private final RunDependencies dependencies;
+  private final Log log;
 
   public Backup(RunDependencies dependencies) {
     this.dependencies = dependencies;
+    this.log = dependencies.log();
   }
 
   /**
@@ -68,7 +70,7 @@ public final class Backup {
       throws IOException, InterruptedException {
     return Duration.between(named.scheduledAt(), run.now()).compareTo(MAX_RUN_TIME) > 0
         && run.catalog().find(named).isPresent()
-        && run.catalog().readReceipt(named).isEmpty();
+        && run.catalog().bucket().text(named.receiptKey()).isEmpty();
   }
 
   private Receipt backUp(Run run) throws IOException, InterruptedException {
@@ -94,8 +96,7 @@ public final class Backup {
       }
       Receipt receipt = run.time("receipt", () -> new ReceiptWriter(run).write(snapshot));
       run.record(Run.Result.WITH_RECEIPT);
-      warnAboutUnknownContent(snapshot.content().unknownContent());
-      warnAboutClusterChange(receipt);
+      warnAboutChanges(receipt);
       tagOldSnapshots(run);
       return receipt;
     }
@@ -137,10 +138,9 @@ public final class Backup {
       List<ListedSnapshot> snapshots = catalog.list();
       return snapshots.isEmpty() ? Optional.empty() : catalog.find(snapshots.getFirst().name());
     } catch (IOException | RuntimeException failure) {
-      log()
-          .warn(
-              "The previous snapshot can't be read, so a change of the cluster isn't noticed.",
-              failure);
+      log.warn(
+          "The previous snapshot can't be read, so a change of the cluster isn't noticed.",
+          failure);
       return Optional.empty();
     }
   }
@@ -148,40 +148,30 @@ public final class Backup {
   /** Lets old snapshots expire. The backup succeeds even if this fails. */
   private void tagOldSnapshots(Run run) throws InterruptedException {
     if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
-      log().info("Old snapshots stay, because RETENTION_DAYS isn't set. Deploy the new template.");
+      log.info("Old snapshots stay, because RETENTION_DAYS isn't set. Deploy the new template.");
     }
     try {
       int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());
-      log().info("Old snapshots tagged, so that they expire", field("count", tagged));
+      log.info("Old snapshots tagged, so that they expire", field("count", tagged));
     } catch (IOException | RuntimeException failure) {
-      log()
-          .warn(
-              "Not all old snapshots could be tagged. They are kept until a later backup tags them.",
-              failure);
+      log.warn(
+          "Not all old snapshots could be tagged. They are kept until a later backup tags them.",
+          failure);
     }
   }
 
-  private void warnAboutUnknownContent(List<String> unknownContent) {
+  private void warnAboutChanges(Receipt receipt) {
+    List<String> unknownContent = receipt.content().unknownContent();
     if (!unknownContent.isEmpty()) {
-      log()
-          .warn(
-              "The snapshot has content that this program doesn't know. Update the program after a Vault upgrade.",
-              field("unknownContent", String.join(", ", unknownContent)));
+      log.warn(
+          "The snapshot has content that this program doesn't know. Update the program after a Vault upgrade.",
+          field("unknownContent", String.join(", ", unknownContent)));
     }
-  }
-
-  private void warnAboutClusterChange(Receipt receipt) {
-    receipt
-        .clusterChange()
-        .ifPresent(reason ->
-            log()
-                .warn(
-                    "The cluster has changed. The last snapshot before the change is kept longer. If you didn't rebuild or restore the cluster, check VAULT_ADDR.",
-                    field("reason", reason),
-                    field("previousKey", receipt.previousKey().orElse(""))));
-  }
-
-  private Log log() {
-    return dependencies.log();
+    if (receipt.clusterChange().isPresent()) {
+      log.warn(
+          "The cluster has changed. The last snapshot before the change is kept longer. If you didn't rebuild or restore the cluster, check VAULT_ADDR.",
+          field("reason", receipt.clusterChange().get()),
+          field("previousKey", receipt.previousKey().orElse("")));
+    }
   }
 }

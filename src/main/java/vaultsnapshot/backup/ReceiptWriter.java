@@ -14,23 +14,22 @@ import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.BucketObject;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-final class ReceiptWriter {
+record ReceiptWriter(Run run) {
   /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
   private static final Duration WAIT_FOR_OTHER_RUN = Duration.ofSeconds(1);
 
   private static final int MAX_WAITS = 3;
 
-  private final Run run;
-
-  ReceiptWriter(Run run) {
-    this.run = run;
-  }
-
   /** Writes the receipt of the snapshot that this run stored. */
   Receipt write(CommittedSnapshot snapshot) throws IOException, InterruptedException {
     Receipt receipt =
-        new ReceiptBuilder(run.tokenRevoked(), run.attempts(), run.durations())
-            .build(run.name(), snapshot.stored(), snapshot.content());
+        Receipt.of(
+            run.name(),
+            snapshot.stored(),
+            snapshot.content(),
+            run.attempts(),
+            run.tokenRevoked(),
+            run.durations());
     put(receipt, run.catalog().until(run.cleanUpDeadline()));
     return receipt;
   }
@@ -38,7 +37,7 @@ final class ReceiptWriter {
   /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
   Receipt findOrRebuild() throws IOException, InterruptedException {
     for (int waits = 0; ; waits++) {
-      Optional<Receipt> receipt = read(run.catalog());
+      Optional<Receipt> receipt = run.catalog().findReceipt(run.name());
       if (receipt.isPresent()) {
         return receipt.get().with(ReceiptStatus.ALREADY_STORED);
       }
@@ -47,13 +46,6 @@ final class ReceiptWriter {
       }
       run.dependencies().pause().pause(WAIT_FOR_OTHER_RUN);
     }
-  }
-
-  private Optional<Receipt> read(SnapshotCatalog catalog) throws IOException, InterruptedException {
-    Optional<String> json = catalog.readReceipt(run.name());
-    return json.isPresent()
-        ? Optional.of(Receipt.fromJson(run.name().receiptKey(), json.get()))
-        : Optional.empty();
   }
 
   /**
@@ -65,8 +57,8 @@ final class ReceiptWriter {
       catalog.putReceipt(run.name(), receipt.toJson());
     } catch (BucketException failure) {
       try {
-        String sha256 = receipt.object().sha256();
-        if (read(catalog).filter(found -> found.object().sha256().equals(sha256)).isPresent()) {
+        Optional<String> found = catalog.findReceipt(run.name()).map(its -> its.object().sha256());
+        if (found.equals(Optional.of(receipt.object().sha256()))) {
           return;
         }
       } catch (IOException unreadable) {
@@ -99,7 +91,7 @@ final class ReceiptWriter {
           damaged);
     }
     Receipt receipt =
-        ReceiptBuilder.forRebuild(run.durations()).build(run.name(), version, snapshot);
+        Receipt.of(run.name(), version, snapshot, 1, Optional.empty(), run.durations());
     put(receipt, catalog);
     return receipt.with(ReceiptStatus.ALREADY_STORED);
   }

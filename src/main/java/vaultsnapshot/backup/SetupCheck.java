@@ -20,7 +20,6 @@ import vaultsnapshot.config.BackupRequest;
 import vaultsnapshot.config.ClusterSecret;
 import vaultsnapshot.config.StagingMode;
 import vaultsnapshot.errors.ExplainedException;
-import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
@@ -57,8 +56,18 @@ public final class SetupCheck {
     checkCluster(startRun(request, deadline, cleanUpDeadline));
     // The bucket has its own time limit, so that a cluster that doesn't answer can't use it up.
     Run run = startRun(request, deadline, cleanUpDeadline);
-    checkBucket(run);
-    checkTemporaryDirectory(run);
+    Optional<List<ListedSnapshot>> listing =
+        check("bucket: list", run.catalog()::list, _ -> "s3:ListBucket is granted.");
+    Optional<ListedSnapshot> newest = listing.flatMap(snapshots -> snapshots.stream().findFirst());
+    // S3 answers a lookup with 404 if the object or the bucket is missing. Listing shows which.
+    if (listing.isPresent()) {
+      checkBucket(run.catalog(), newest);
+    } else {
+      skip("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
+    }
+    if (dependencies.settings().staging() == StagingMode.TMP) {
+      check("/tmp", () -> requireFreeSpace(newest), usable -> usable + " bytes are free.");
+    }
     return new SetupReport(run.name().cluster(), checks);
   }
 
@@ -141,16 +150,11 @@ public final class SetupCheck {
     }
   }
 
-  private void checkBucket(Run run) throws InterruptedException {
-    SnapshotCatalog catalog = run.catalog();
-    // S3 answers a lookup with 404 if the object or the bucket is missing. Listing shows which.
-    if (!check("bucket: list", catalog::list, _ -> "s3:ListBucket is granted.").isPresent()) {
-      skip("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
-      return;
-    }
+  private void checkBucket(SnapshotCatalog catalog, Optional<ListedSnapshot> newest)
+      throws InterruptedException {
     if (check("bucket: look up", catalog::testLookup, _ -> "s3:GetObject is granted.")
         .isPresent()) {
-      check("bucket: folder", () -> requireOwnFolder(run), finding -> finding);
+      check("bucket: folder", () -> requireOwnFolder(catalog), finding -> finding);
     } else {
       skip("bucket: folder");
     }
@@ -160,7 +164,7 @@ public final class SetupCheck {
             _ ->
                 "A test upload worked and left nothing in the bucket. Permissions, KMS key and bucket policy are correct.")
         .ifPresent(this::checkEncryption);
-    check("bucket: tags", () -> readNewestTags(run), finding -> finding);
+    check("bucket: tags", () -> readTags(catalog, newest), finding -> finding);
     checks.addAll(new BucketCheck(catalog.bucket()).checks());
   }
 
@@ -176,15 +180,9 @@ public final class SetupCheck {
     }
   }
 
-  private void checkTemporaryDirectory(Run run) throws InterruptedException {
-    if (dependencies.settings().staging() == StagingMode.TMP) {
-      check("/tmp", () -> requireFreeSpace(run), usable -> usable + " bytes are free.");
-    }
-  }
-
-  private long requireFreeSpace(Run run) throws IOException, InterruptedException {
+  private long requireFreeSpace(Optional<ListedSnapshot> newest) throws IOException {
     long usable = Files.getFileStore(dependencies.temporaryDirectory()).getUsableSpace();
-    Optional<ListedSnapshot> newest = newest(run);
+
     if (newest.isPresent() && newest.get().sizeBytes() > usable) {
       throw new ExplainedException(
           "%s has %s bytes free, but the newest snapshot has %s. Set the parameter Staging to stream."
@@ -193,25 +191,23 @@ public final class SetupCheck {
     return usable;
   }
 
-  private String readNewestTags(Run run) throws IOException, InterruptedException {
-    Optional<ListedSnapshot> newest = newest(run);
+  private static String readTags(SnapshotCatalog catalog, Optional<ListedSnapshot> newest)
+      throws IOException, InterruptedException {
+
     if (newest.isEmpty()) {
       return "Not checked, because the bucket contains no snapshot yet.";
     }
-    run.catalog().retention(newest.get().name());
+    catalog.retention(newest.get().name());
     return "s3:GetObjectTagging is granted.";
   }
 
-  private String requireOwnFolder(Run run) throws IOException, InterruptedException {
-    Optional<String> problem = new SharedFolder(run.catalog()).findProblem();
+  private String requireOwnFolder(SnapshotCatalog catalog)
+      throws IOException, InterruptedException {
+    Optional<String> problem = new SharedFolder(catalog).findProblem();
     if (problem.isPresent()) {
       throw new ExplainedException(problem.get());
     }
     return "No other cluster uses " + dependencies.catalog().keyPrefix() + ".";
-  }
-
-  private Optional<ListedSnapshot> newest(Run run) throws BucketException, InterruptedException {
-    return run.catalog().list().stream().findFirst();
   }
 
   private static List<String> requireSnapshotCapability(VaultSession session)

@@ -1,6 +1,5 @@
 package vaultsnapshot.backup;
 
-import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import vaultsnapshot.text.RecordJson;
@@ -39,11 +38,6 @@ public record SetupReport(String cluster, List<Check> checks) {
 
   /** Returns the result as indented JSON. */
   public String toJson() {
-    JsonObject json = new JsonObject();
-    json.addProperty("status", "checked");
-    json.addProperty("passed", passed());
-    json.addProperty("cluster", cluster);
-    json.add("checks", RecordJson.tree(checks));
-    return RecordJson.print(json);
+    return RecordJson.printResult("checked", passed(), this);
   }
 }

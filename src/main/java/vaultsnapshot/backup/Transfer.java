@@ -100,15 +100,11 @@ final class Transfer {
 
   private StagedSnapshot downloadToFile() throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory());
-    boolean complete = false;
     try {
-      StagedSnapshot staged = downloadTo(file);
-      complete = true;
-      return staged;
-    } finally {
-      if (!complete) {
-        file.close();
-      }
+      return downloadTo(file);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      file.close();
+      throw failure;
     }
   }
 

@@ -49,7 +49,7 @@ public final class ObjectMetadata {
     Map<String, String> metadata = new LinkedHashMap<>();
     metadata.put(BucketObject.RUN_ID, requestId);
     metadata.put(CLUSTER_ID, node.clusterId());
-    putUnlessEmpty(metadata, VAULT_VERSION, node.version());
+    metadata.put(VAULT_VERSION, node.version());
     metadata.put(SEAL_TYPE, node.sealType());
     metadata.put(KEY_SHARES, Integer.toString(node.keyShares()));
     metadata.put(KEY_THRESHOLD, Integer.toString(node.keyThreshold()));
@@ -57,14 +57,14 @@ public final class ObjectMetadata {
     metadata.put(APPLIED_INDEX, Long.toString(node.raftAppliedIndex()));
     metadata.put(TAKEN_AT, takenAt.toString());
     previous.ifPresent(before -> metadata.put(PREVIOUS_KEY, before.key()));
-    ClusterState state = new ClusterState(node.clusterId(), node.raftAppliedIndex());
     previous
-        .flatMap(ObjectMetadata::clusterState)
-        .flatMap(before -> before.changeTo(state))
+        .flatMap(before -> findChange(before, node))
         .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
     days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
+    // Vault can hide its version, and S3 stores no empty metadata.
+    metadata.values().removeIf(String::isEmpty);
     return metadata;
   }
 
@@ -118,17 +118,17 @@ public final class ObjectMetadata {
         .orElse("an unknown cluster");
   }
 
-  /** Returns the state of the cluster; empty if another program stored the object. */
-  static Optional<ClusterState> clusterState(BucketObject stored) {
-    return text(stored, CLUSTER_ID)
-        .flatMap(
-            id -> number(stored, APPLIED_INDEX).map(raftIndex -> new ClusterState(id, raftIndex)));
-  }
-
-  /** Vault can hide its version, and S3 stores no empty metadata. */
-  private static void putUnlessEmpty(Map<String, String> metadata, String name, String value) {
-    if (!value.isEmpty()) {
-      metadata.put(name, value);
+  /**
+   * Returns why {@code node} belongs to another or a rebuilt cluster. A restore into a running
+   * cluster increases the index, so it isn't noticed.
+   */
+  private static Optional<String> findChange(BucketObject before, ActiveNode node) {
+    String id = before.clusterId().orElse(node.clusterId());
+    if (!id.equals(node.clusterId())) {
+      return Optional.of("The cluster ID changed from " + id + " to " + node.clusterId());
     }
+    return number(before, APPLIED_INDEX)
+        .filter(index -> index > node.raftAppliedIndex())
+        .map(index -> "The Raft index decreased from " + index + " to " + node.raftAppliedIndex());
   }
 }

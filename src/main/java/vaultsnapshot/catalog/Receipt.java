@@ -10,7 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.archive.VerifiedSnapshot;
+import vaultsnapshot.config.NativeCrypto;
+import vaultsnapshot.config.Version;
 import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.text.RecordJson;
 
@@ -18,7 +22,8 @@ import vaultsnapshot.text.RecordJson;
  * Describes a stored snapshot. The function stores the receipt next to the snapshot and returns it.
  *
  * <p>In the JSON, the fields of all parts are on the top level. Receipts are stored for 400 days,
- * so don't rename their fields.
+ * so don't rename their fields. Make a new field optional, and fill it in {@link #of}. If only the
+ * running backup knows its value, store it in {@link ObjectMetadata}.
  *
  * @param toolVersion the version of the program that took the snapshot
  * @param previousKey the key of the previous snapshot; absent for the first one
@@ -105,6 +110,54 @@ public record Receipt(
     public Content {
       unknownContent = List.copyOf(unknownContent);
     }
+  }
+
+  /**
+   * Describes a stored snapshot. The facts about the cluster come from the object's metadata, so
+   * that a lost receipt can be rebuilt with the same content.
+   */
+  public static Receipt of(
+      SnapshotName name,
+      BucketObject stored,
+      VerifiedSnapshot snapshot,
+      int attempts,
+      Optional<Boolean> tokenRevoked,
+      Map<String, Duration> durations) {
+    return new Receipt(
+        ReceiptStatus.STORED,
+        ObjectMetadata.text(stored, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
+        new Run(
+            name.scheduledAt(),
+            ObjectMetadata.takenAt(stored),
+            attempts,
+            tokenRevoked,
+            ObjectMetadata.text(stored, ObjectMetadata.CRYPTO_PROVIDER)
+                .orElseGet(NativeCrypto::provider),
+            durations),
+        new Cluster(
+            name.cluster(),
+            stored.clusterId(),
+            ObjectMetadata.text(stored, ObjectMetadata.VAULT_VERSION),
+            ObjectMetadata.text(stored, ObjectMetadata.SEAL_TYPE),
+            ObjectMetadata.integer(stored, ObjectMetadata.KEY_SHARES),
+            ObjectMetadata.integer(stored, ObjectMetadata.KEY_THRESHOLD),
+            ObjectMetadata.text(stored, ObjectMetadata.ACTIVE_NODE)),
+        new StoredObject(
+            stored.bucket(),
+            stored.key(),
+            stored.versionId(),
+            snapshot.sizeBytes(),
+            snapshot.sha256(),
+            snapshot.crc32c()),
+        new Content(
+            snapshot.meta().index(),
+            snapshot.meta().term(),
+            ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)
+                .map(applied -> snapshot.meta().index() >= applied),
+            snapshot.entries(),
+            snapshot.unknownContent()),
+        ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
+        ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
   }
 
   /** Returns the same receipt with another status. */

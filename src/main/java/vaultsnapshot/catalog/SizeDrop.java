@@ -25,9 +25,9 @@ public final class SizeDrop {
     }
     String key = previous.get().receiptKey();
     try {
-      Optional<String> json = catalog.readReceipt(previous.get());
-      return json.isPresent()
-          ? Optional.of(receipt.sizeDropPercent(Receipt.fromJson(key, json.get())))
+      Optional<Receipt> before = catalog.findReceipt(previous.get());
+      return before.isPresent()
+          ? before.map(receipt::sizeDropPercent)
           : catalog.find(previous.get()).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
     } catch (IOException failure) {
       log.warn(

@@ -179,10 +179,16 @@ public record SnapshotCatalog(Bucket bucket) {
     bucket.put(name.receiptKey(), json);
   }
 
-  /** Returns a snapshot's receipt, if there is one. */
-  public Optional<String> readReceipt(SnapshotName name)
-      throws BucketException, InterruptedException {
-    return bucket.text(name.receiptKey());
+  /**
+   * Returns a snapshot's receipt, if there is one.
+   *
+   * @throws vaultsnapshot.errors.InvalidInputException if it is damaged
+   */
+  public Optional<Receipt> findReceipt(SnapshotName name) throws IOException, InterruptedException {
+    Optional<String> json = bucket.text(name.receiptKey());
+    return json.isPresent()
+        ? Optional.of(Receipt.fromJson(name.receiptKey(), json.get()))
+        : Optional.empty();
   }
 
   /** Returns the key of the record of an audit. It sorts after older ones. */

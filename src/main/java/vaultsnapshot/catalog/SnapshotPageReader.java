@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.s3.BucketObject;
 
 /** Lists snapshots page by page, with data from their receipts, metadata and tags. */
@@ -47,9 +46,9 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
     }
     BucketObject stored = found.get();
     KeptUntil.Reason reason = keptUntil.find(listed, stored, catalog.retention(listed.name()));
-    ReceiptCheck receipt =
-        ReceiptCheck.of(
-            stored, listed.hasReceipt() ? catalog.readReceipt(listed.name()) : Optional.empty());
+    List<String> problems = new ArrayList<>();
+    Optional<Receipt> receipt =
+        new StoredSnapshotCheck(catalog, _ -> {}).checkReceipt(listed.name(), stored, problems);
     return Optional.of(
         new SnapshotPage.Entry(
             stored.key(),
@@ -60,30 +59,9 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
             reason.tier(),
             reason.end(),
             receipt
-                .raftIndex()
+                .map(its -> its.content().raftIndex())
                 .or(() -> ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)),
-            ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_ID),
-            receipt.unverifiedReason()));
-  }
-
-  /**
-   * The comparison of a receipt with its snapshot.
-   *
-   * @param unverifiedReason why the receipt doesn't prove that the snapshot is verified
-   */
-  private record ReceiptCheck(Optional<Long> raftIndex, Optional<String> unverifiedReason) {
-    static ReceiptCheck of(BucketObject stored, Optional<String> json) {
-      if (json.isEmpty()) {
-        return new ReceiptCheck(Optional.empty(), Optional.of(StoredSnapshotCheck.MISSING_RECEIPT));
-      }
-      try {
-        Receipt receipt = Receipt.fromJson(stored.key(), json.get());
-        return new ReceiptCheck(
-            Optional.of(receipt.content().raftIndex()),
-            StoredSnapshotCheck.differences(stored, receipt).stream().findFirst());
-      } catch (InvalidInputException unreadable) {
-        return new ReceiptCheck(Optional.empty(), Optional.of("The receipt can't be read"));
-      }
-    }
+            stored.clusterId(),
+            problems.stream().findFirst()));
   }
 }

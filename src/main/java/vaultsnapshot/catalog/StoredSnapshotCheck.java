@@ -12,21 +12,14 @@ import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.BucketObject.Availability;
 
-/** Reads a stored snapshot completely, and compares it with its receipt and S3's checksum. */
-public final class StoredSnapshotCheck {
+/**
+ * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum.
+ *
+ * @param onBytes receives the number of bytes read so far, beginning with 0
+ */
+public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes) {
   /** The problem of a snapshot without a receipt. The snapshot itself can be good. */
   public static final String MISSING_RECEIPT = "The receipt is missing";
-
-  private final SnapshotCatalog catalog;
-  private final LongConsumer onBytes;
-
-  /**
-   * @param onBytes receives the number of bytes read so far, beginning with 0
-   */
-  public StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes) {
-    this.catalog = catalog;
-    this.onBytes = onBytes;
-  }
 
   /** Checks one version of a snapshot. */
   public Finding check(SnapshotName name, BucketObject version)
@@ -38,8 +31,7 @@ public final class StoredSnapshotCheck {
     } else {
       problems.add(unreadableReason(version));
     }
-    Optional<Receipt> receipt = receipt(name, problems);
-    receipt.ifPresent(found -> problems.addAll(differences(version, found)));
+    Optional<Receipt> receipt = checkReceipt(name, version, problems);
     content.ifPresent(found -> {
       problems.addAll(differences(version, found));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
@@ -65,15 +57,14 @@ public final class StoredSnapshotCheck {
             .formatted(version.storageClass());
   }
 
-  private Optional<Receipt> receipt(SnapshotName name, List<String> problems)
+  /** Reads the receipt, and adds a problem if it is missing or describes another object. */
+  Optional<Receipt> checkReceipt(SnapshotName name, BucketObject stored, List<String> problems)
       throws IOException, InterruptedException {
-    Optional<String> json = catalog.readReceipt(name);
-    if (json.isEmpty()) {
-      problems.add(MISSING_RECEIPT);
-      return Optional.empty();
-    }
     try {
-      return Optional.of(Receipt.fromJson(name.receiptKey(), json.get()));
+      Optional<Receipt> receipt = catalog.findReceipt(name);
+      problems.addAll(
+          receipt.map(found -> differences(stored, found)).orElse(List.of(MISSING_RECEIPT)));
+      return receipt;
     } catch (InvalidInputException unreadable) {
       problems.add(String.valueOf(unreadable.getMessage()));
       return Optional.empty();
@@ -81,7 +72,7 @@ public final class StoredSnapshotCheck {
   }
 
   /** Returns the differences between a receipt and the object that it should describe. */
-  static List<String> differences(BucketObject stored, Receipt receipt) {
+  private static List<String> differences(BucketObject stored, Receipt receipt) {
     List<String> differences = new ArrayList<>();
     Receipt.StoredObject expected = receipt.object();
     compare(differences, "key", expected.key(), stored.key());

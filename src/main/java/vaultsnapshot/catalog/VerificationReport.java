@@ -3,6 +3,7 @@ package vaultsnapshot.catalog;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.text.RecordJson;
@@ -36,11 +37,7 @@ public record VerificationReport(List<Finding> snapshots) {
   public String toJson() {
     JsonArray list = new JsonArray();
     snapshots.forEach(finding -> list.add(json(finding)));
-    JsonObject json = new JsonObject();
-    json.addProperty("status", "verified");
-    json.addProperty("passed", passed());
-    json.add("snapshots", list);
-    return RecordJson.print(json);
+    return RecordJson.printResult("verified", passed(), Map.of("snapshots", list));
   }
 
   private static JsonObject json(Finding finding) {

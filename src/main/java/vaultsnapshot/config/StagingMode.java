@@ -13,10 +13,7 @@ public enum StagingMode {
 
   /** Reads the variable {@code STAGING}, ignoring case. */
   public static StagingMode read(Environment environment) {
-    return environment.text(VARIABLE).map(value -> parse(value, environment)).orElse(STREAM);
-  }
-
-  private static StagingMode parse(String value, Environment environment) {
+    String value = environment.text(VARIABLE).orElse("stream");
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "stream" -> STREAM;
       case "tmp" -> TMP;

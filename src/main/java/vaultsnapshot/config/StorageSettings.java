@@ -77,6 +77,11 @@ public record StorageSettings(
 
   /** Returns the {@code s3://} address of an object. */
   public String location(String key) {
-    return "s3://" + bucket + "/" + parentFolder.orElse("") + key;
+    return "s3://" + bucket + "/" + fullKey(key);
+  }
+
+  /** Adds the parent folder. Only requests to S3 and printed commands need it. */
+  public String fullKey(String key) {
+    return parentFolder.orElse("") + key;
   }
 }

@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.time.InstantSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.audit.Audit;
-import vaultsnapshot.audit.AuditDependencies;
 import vaultsnapshot.audit.AuditReport;
 import vaultsnapshot.audit.SnapshotAge;
 import vaultsnapshot.catalog.SnapshotCatalog;
@@ -65,14 +64,8 @@ public final class AuditHandler implements RequestStreamHandler {
 
   private String run(AuditAction action, InvocationContext invocation)
       throws IOException, InterruptedException {
-    Audit audit =
-        new Audit(
-            new AuditDependencies(
-                settings,
-                new SnapshotCatalog(new Bucket(s3, settings, invocation.deadlines().work())),
-                invocation.log(),
-                InstantSource.system()),
-            invocation.deadlines().work());
+    Bucket bucket = new Bucket(s3, settings, invocation.deadlines().work());
+    Audit audit = new Audit(new SnapshotCatalog(bucket), invocation.log(), InstantSource.system());
     return switch (action) {
       case AGE -> {
         SnapshotAge age = audit.age();

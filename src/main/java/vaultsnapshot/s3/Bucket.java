@@ -48,6 +48,7 @@ import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -110,7 +111,7 @@ public final class Bucket {
     HeadObjectRequest request =
         HeadObjectRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .checksumMode(ChecksumMode.ENABLED)
             .build();
     Optional<HeadObjectResponse> head;
@@ -127,7 +128,7 @@ public final class Bucket {
   /** Returns whether an object existed and was deleted. Only buckets with versions know this. */
   public boolean isDeleted(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
-        HeadObjectRequest.builder().bucket(settings.bucket()).key(key).build();
+        HeadObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key)).build();
     return send(
         request,
         limited -> {
@@ -215,7 +216,7 @@ public final class Bucket {
     PutObjectRequest request =
         PutObjectRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .contentType("application/json")
             .checksumCRC32C(Crc32c.of(json))
             .ifNoneMatch("*")
@@ -239,13 +240,13 @@ public final class Bucket {
     ListObjectsV2Request.Builder request =
         ListObjectsV2Request.builder()
             .bucket(settings.bucket())
-            .prefix(settings.keyPrefix())
-            .startAfter(after.isEmpty() ? null : after);
+            .prefix(settings.fullKey(settings.keyPrefix()))
+            .startAfter(after.isEmpty() ? null : settings.fullKey(after));
     List<S3Object> objects = new ArrayList<>();
     ListObjectsV2Response page;
     do {
       page = send(request.build(), s3::listObjectsV2);
-      objects.addAll(page.contents());
+      page.contents().forEach(each -> objects.add(each.copy(it -> it.key(shortKey(each.key())))));
       request.continuationToken(page.nextContinuationToken());
     } while (page.nextContinuationToken() != null);
     return objects;
@@ -254,7 +255,10 @@ public final class Bucket {
   /** Returns the tags of an object, and none if it doesn't exist. */
   public Map<String, String> tags(String key) throws BucketException, InterruptedException {
     GetObjectTaggingRequest request =
-        GetObjectTaggingRequest.builder().bucket(settings.bucket()).key(key).build();
+        GetObjectTaggingRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .build();
     return find(request, s3::getObjectTagging).stream()
         .flatMap(found -> found.tagSet().stream())
         .collect(Collectors.toUnmodifiableMap(Tag::key, Tag::value));
@@ -267,7 +271,7 @@ public final class Bucket {
     PutObjectTaggingRequest request =
         PutObjectTaggingRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .tagging(tagging -> tagging.tagSet(tag))
             .build();
     find(request, s3::putObjectTagging);
@@ -278,7 +282,7 @@ public final class Bucket {
     CreateMultipartUploadRequest request =
         CreateMultipartUploadRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .contentType("application/gzip")
             .metadata(metadata)
             .checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
@@ -350,7 +354,7 @@ public final class Bucket {
     UploadPartRequest request =
         UploadPartRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .uploadId(uploadId)
             .partNumber(number)
             .checksumCRC32C(crc32c)
@@ -382,7 +386,7 @@ public final class Bucket {
     CompleteMultipartUploadRequest request =
         CompleteMultipartUploadRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .uploadId(uploadId)
             .multipartUpload(upload -> upload.parts(parts))
             .checksumType(ChecksumType.FULL_OBJECT)
@@ -398,26 +402,23 @@ public final class Bucket {
     AbortMultipartUploadRequest request =
         AbortMultipartUploadRequest.builder()
             .bucket(settings.bucket())
-            .key(key)
+            .key(settings.fullKey(key))
             .uploadId(uploadId)
             .build();
     find(request, s3::abortMultipartUpload);
   }
 
   /** Returns this cluster's uploads that were neither completed nor aborted. */
-  public List<UnfinishedUpload> unfinishedUploads() throws BucketException, InterruptedException {
+  public List<MultipartUpload> unfinishedUploads() throws BucketException, InterruptedException {
     ListMultipartUploadsRequest.Builder request =
         ListMultipartUploadsRequest.builder()
             .bucket(settings.bucket())
-            .prefix(settings.keyPrefix());
-    List<UnfinishedUpload> uploads = new ArrayList<>();
+            .prefix(settings.fullKey(settings.keyPrefix()));
+    List<MultipartUpload> uploads = new ArrayList<>();
     ListMultipartUploadsResponse page;
     do {
       page = send(request.build(), s3::listMultipartUploads);
-      page.uploads()
-          .forEach(upload ->
-              uploads.add(
-                  new UnfinishedUpload(upload.key(), upload.uploadId(), upload.initiated())));
+      uploads.addAll(page.uploads());
       request.keyMarker(page.nextKeyMarker()).uploadIdMarker(page.nextUploadIdMarker());
     } while (Boolean.TRUE.equals(page.isTruncated()));
     return uploads;
@@ -468,8 +469,12 @@ public final class Bucket {
     return find(request, s3::getBucketPolicy).map(GetBucketPolicyResponse::policy);
   }
 
+  private String shortKey(String fullKey) {
+    return fullKey.substring(settings.fullKey("").length());
+  }
+
   private GetObjectRequest.Builder get(String key) {
-    return GetObjectRequest.builder().bucket(settings.bucket()).key(key);
+    return GetObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key));
   }
 
   /** Returns the version id, which S3 calls "null" for objects written without versioning. */

@@ -41,14 +41,10 @@ public final class S3Clients {
         .forcePathStyle(settings.pathStyle())
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-        .overrideConfiguration(override -> {
-          settings
-              .parentFolder()
-              .ifPresent(folder -> override.addExecutionInterceptor(new ParentFolder(folder)));
-          override.retryStrategy(
-              AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                  .maxAttempts(MAX_ATTEMPTS)
-                  .build());
-        });
+        .overrideConfiguration(override ->
+            override.retryStrategy(
+                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                    .maxAttempts(MAX_ATTEMPTS)
+                    .build()));
   }
 }

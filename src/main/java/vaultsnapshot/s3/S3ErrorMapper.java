@@ -34,15 +34,13 @@ public record S3ErrorMapper(
 
   BucketException tooLate() {
     return BucketException.temporary(
-        "%s: %s wasn't sent, because the run's time was used up. The log shows how long each stage took"
-            .formatted(settings.location(key), operation.apiName()));
+        request()
+            + " wasn't sent, because the run's time was used up. The log shows how long each stage took");
   }
 
   InterruptedException interrupted(SdkException cause) {
     Thread.interrupted();
-    InterruptedException interrupted =
-        new InterruptedException(
-            settings.location(key) + ": " + operation.apiName() + " was interrupted");
+    InterruptedException interrupted = new InterruptedException(request() + " was interrupted");
     interrupted.initCause(cause);
     return interrupted;
   }
@@ -60,7 +58,7 @@ public record S3ErrorMapper(
             .find(error, code)
             .map(". "::concat)
             .orElse("");
-    String message = prefix() + describe(error, code) + hint;
+    String message = request() + " failed: " + describe(error, code) + hint;
     return isRetryable(error, code)
         ? BucketException.temporary(message, error)
         : new BucketException(message, error);
@@ -70,13 +68,13 @@ public record S3ErrorMapper(
     Optional<String> permanent =
         MissingAwsCredentials.explainMissing(failure).or(() -> untrustedCertificate(failure));
     if (permanent.isPresent()) {
-      return new BucketException(prefix() + permanent.get(), failure);
+      return new BucketException(request() + " failed: " + permanent.get(), failure);
     }
-    return BucketException.temporary(prefix() + connectionProblem(failure), failure);
+    return BucketException.temporary(request() + " failed: " + connectionProblem(failure), failure);
   }
 
-  private String prefix() {
-    return settings.location(key) + ": " + operation.apiName() + " failed: ";
+  private String request() {
+    return "s3://%s/%s: %s".formatted(settings.bucket(), key, operation.apiName());
   }
 
   /** Answers to HEAD have no body, so they contain no error code. */

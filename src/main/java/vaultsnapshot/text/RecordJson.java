@@ -67,6 +67,15 @@ public final class RecordJson {
     return GSON.toJsonTree(value);
   }
 
+  /** Returns the result of a check as text: its status, whether it passed, and its fields. */
+  public static String printResult(String status, boolean passed, Object fields) {
+    JsonObject json = new JsonObject();
+    json.addProperty("status", status);
+    json.addProperty("passed", passed);
+    json.asMap().putAll(tree(fields).getAsJsonObject().asMap());
+    return print(json);
+  }
+
   /** Returns {@code json} as indented text with a line break at the end. */
   public static String print(JsonElement json) {
     return GSON.toJson(json) + "\n";

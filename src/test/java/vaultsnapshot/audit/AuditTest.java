@@ -390,12 +390,9 @@ final class AuditTest {
 
   private Audit auditAt(InstantSource clock) {
     return new Audit(
-        new AuditDependencies(
-            settings,
-            new SnapshotCatalog(bucket.bucket(settings)),
-            Log.to(new PrintStream(log, true, UTF_8), () -> NOW),
-            clock),
-        DEADLINE);
+        new SnapshotCatalog(bucket.bucket(settings)).until(DEADLINE),
+        Log.to(new PrintStream(log, true, UTF_8), () -> NOW),
+        clock);
   }
 
   private static Instant time(String stamp) {

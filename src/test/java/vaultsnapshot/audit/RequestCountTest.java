@@ -63,12 +63,9 @@ final class RequestCountTest {
 
   private static void audit(FakeBucket bucket, Instant now) throws Exception {
     new Audit(
-            new AuditDependencies(
-                FakeBucket.SETTINGS,
-                bucket.catalog(),
-                Log.to(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), () -> now),
-                () -> now),
-            Instant.now().plusSeconds(600))
+            bucket.catalog().until(Instant.now().plusSeconds(600)),
+            Log.to(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), () -> now),
+            () -> now)
         .run();
   }
 

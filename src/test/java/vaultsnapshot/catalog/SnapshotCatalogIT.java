@@ -218,12 +218,12 @@ final class SnapshotCatalogIT {
 
   @Test
   void receiptIsNotOverwritten() throws Exception {
-    assertThat(catalog.readReceipt(NAME)).isEmpty();
+    assertThat(catalog.bucket().text(NAME.receiptKey())).isEmpty();
     catalog.putReceipt(NAME, "{\"first\":1}");
     assertThatThrownBy(() -> catalog.putReceipt(NAME, "{\"second\":2}"))
         .isInstanceOf(BucketException.class)
         .hasMessageContaining("PreconditionFailed");
-    assertThat(catalog.readReceipt(NAME)).contains("{\"first\":1}");
+    assertThat(catalog.bucket().text(NAME.receiptKey())).contains("{\"first\":1}");
   }
 
   @Test

@@ -189,7 +189,7 @@ final class SnapshotCatalogTest {
   @Test
   void receiptIsRead() throws Exception {
     bucket.put(RECEIPT, CONTENT, Map.of());
-    assertThat(catalog.readReceipt(NAME)).contains("{\"a\":1}");
+    assertThat(catalog.bucket().text(NAME.receiptKey())).contains("{\"a\":1}");
   }
 
   @Test
@@ -206,7 +206,7 @@ final class SnapshotCatalogTest {
   void tooLargeReceiptIsRefused() {
     bucket.put(RECEIPT, new byte[2 << 20], Map.of());
     for (int i = 0; i < 10; i++) {
-      assertThatThrownBy(() -> catalog.readReceipt(NAME))
+      assertThatThrownBy(() -> catalog.bucket().text(NAME.receiptKey()))
           .is(PERMANENT)
           .hasMessageContaining("larger than the maximum of 1048576 bytes");
     }
@@ -214,13 +214,13 @@ final class SnapshotCatalogTest {
 
   @Test
   void missingReceiptIsEmpty() throws Exception {
-    assertThat(catalog.readReceipt(NAME)).isEmpty();
+    assertThat(catalog.bucket().text(NAME.receiptKey())).isEmpty();
   }
 
   @Test
   void missingBucketIsAnError() {
     bucket.refusing(9, ".*", 404, "NoSuchBucket");
-    assertThatThrownBy(() -> catalog.readReceipt(NAME))
+    assertThatThrownBy(() -> catalog.bucket().text(NAME.receiptKey()))
         .is(PERMANENT)
         .hasMessageContaining("NoSuchBucket");
     assertThatThrownBy(() -> catalog.tagRetention(NAME, "weekly"))
@@ -266,7 +266,7 @@ final class SnapshotCatalogTest {
   void truncatedReceiptIsRefused() {
     bucket.put(RECEIPT, CONTENT, Map.of());
     bucket.cutting(GET, 3);
-    assertThatThrownBy(() -> catalog.readReceipt(NAME))
+    assertThatThrownBy(() -> catalog.bucket().text(NAME.receiptKey()))
         .is(TEMPORARY)
         .hasMessageContaining("the connection broke before all 7 bytes were read");
   }

@@ -7,6 +7,7 @@ import static vaultsnapshot.fakes.LoopbackServer.text;
 import java.time.Instant;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 final class UnfinishedUploadTest {
   private static final String LIST_UPLOADS = "GET .*uploads.*";
@@ -17,10 +18,11 @@ final class UnfinishedUploadTest {
       bucket.answering(LIST_UPLOADS, page(true, "one"), page(true, "two"), page(false, "three"));
       Instant startedAt = Instant.parse(FakeBucket.UPLOAD_START);
       assertThat(bucket.bucket(FakeBucket.SETTINGS).unfinishedUploads())
+          .extracting(MultipartUpload::key, MultipartUpload::uploadId, MultipartUpload::initiated)
           .containsExactly(
-              new UnfinishedUpload("prod/one", "upload-one", startedAt),
-              new UnfinishedUpload("prod/two", "upload-two", startedAt),
-              new UnfinishedUpload("prod/three", "upload-three", startedAt));
+              tuple("prod/one", "upload-one", startedAt),
+              tuple("prod/two", "upload-two", startedAt),
+              tuple("prod/three", "upload-three", startedAt));
       assertThat(bucket.received(LIST_UPLOADS))
           .extracting(
               request -> request.getUrl().queryParameter("key-marker"),
