@@ -76,7 +76,7 @@ public final class KmsKeyChange {
   private static Optional<String> otherKey(
       CatalogConnection store, ListedSnapshot earlier, Seal seal)
       throws IOException, InterruptedException {
-    try (InputStream in = SnapshotObject.select(store, earlier.name()).open(Deadlines.lookUp())) {
+    try (InputStream in = SnapshotInBucket.select(store, earlier.name()).open(Deadlines.lookUp())) {
       Seal other = SnapshotOrigin.readSeal(in);
       return other.hasKeyOf(seal)
           ? Optional.empty()
