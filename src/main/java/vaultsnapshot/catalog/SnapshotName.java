@@ -78,6 +78,13 @@ public record SnapshotName(String cluster, Instant scheduledAt, Optional<String>
     return keyWithoutSuffix() + RECEIPT_SUFFIX;
   }
 
+  /** Returns the cluster in a snapshot's key, and nothing for other keys. */
+  public static Optional<String> clusterOf(String key) {
+    return Optional.of(key.replaceFirst("/.*", ""))
+        .filter(StorageSettings::isValidClusterName)
+        .filter(cluster -> parse(cluster, key).isPresent());
+  }
+
   /** Reads a snapshot's key. Returns nothing for other keys. */
   public static Optional<SnapshotName> parse(String cluster, String key) {
     return parse(cluster, key, SNAPSHOT_SUFFIX);

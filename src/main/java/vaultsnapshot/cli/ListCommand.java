@@ -66,9 +66,8 @@ final class ListCommand implements Callable<Integer> {
           new SnapshotPageReader(store.catalog(), store.settings().cluster())
               .page(since, first, limit);
       context.out().println(json ? page.toJson().strip() : text(page));
-      if (page.total() == 0) {
-        context.err().println(store.notFound());
-      }
+      String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
+      note.lines().forEach(context.err()::println);
       return ExitCode.SUCCESS;
     }
   }

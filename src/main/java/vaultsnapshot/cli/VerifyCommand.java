@@ -1,8 +1,6 @@
 package vaultsnapshot.cli;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +21,7 @@ import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.selection.CatalogConnection;
+import vaultsnapshot.selection.SelectedSnapshot;
 import vaultsnapshot.selection.SnapshotFile;
 import vaultsnapshot.selection.SnapshotInBucket;
 import vaultsnapshot.selection.SnapshotSelector;
@@ -88,32 +87,32 @@ final class VerifyCommand implements Callable<Integer> {
       }
       return decrypt();
     }
-    Optional<Path> file = snapshot.flatMap(SnapshotFile::find);
+    String argument = snapshot.orElse(SnapshotSelector.NEWEST);
+    boolean hasNoReceipt =
+        SnapshotFile.find(argument).isPresent()
+            || CatalogConnection.foreignKey(argument).isPresent();
     VerificationReport report =
-        new VerificationReport(file.isPresent() ? List.of(verify(file.get())) : verifyStored());
+        new VerificationReport(
+            hasNoReceipt ? List.of(print(verifyAlone(argument))) : verifyStored(argument));
     if (json) {
       context.out().println(report.toJson().strip());
     }
     return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
   }
 
-  private Finding verify(Path file) throws IOException, InterruptedException {
-    long sizeBytes = Files.size(file);
-    try (SnapshotFile selected = SnapshotFile.select(file)) {
+  private Finding verifyAlone(String argument) throws IOException, InterruptedException {
+    SelectedSnapshot selected = SnapshotSelector.select(context, argument);
+    try (selected) {
       VerifiedSnapshot content = selected.verify(context);
-      return print(new Finding(file.toString(), sizeBytes, Optional.of(content), List.of()));
+      return new Finding(
+          selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
     } catch (DamagedArchiveException damaged) {
-      return print(
-          new Finding(
-              file.toString(),
-              sizeBytes,
-              Optional.empty(),
-              List.of(String.valueOf(damaged.getMessage()))));
+      List<String> problems = List.of(String.valueOf(damaged.getMessage()));
+      return new Finding(selected.location(), selected.sizeBytes(), Optional.empty(), problems);
     }
   }
 
-  private List<Finding> verifyStored() throws IOException, InterruptedException {
-    String argument = snapshot.orElse(SnapshotSelector.NEWEST);
+  private List<Finding> verifyStored(String argument) throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.openFor(context, argument)) {
       List<Finding> findings = new ArrayList<>();
       List<SnapshotName> selected = select(store, argument);
@@ -170,7 +169,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   private Finding verify(CatalogConnection store, SnapshotName name)
       throws IOException, InterruptedException {
-    BucketObject version = SnapshotInBucket.select(store, name).version();
+    BucketObject version = SnapshotInBucket.select(store, name.key()).version();
     ProgressLine progress = new ProgressLine(context);
     try {
       return new StoredSnapshotCheck(

@@ -5,7 +5,8 @@ import java.util.Optional;
 /**
  * The bucket for the snapshots.
  *
- * @param cluster the name of the cluster, which is also its folder in the bucket
+ * @param cluster the name of the cluster, which is also its folder in the bucket; empty for the
+ *     whole bucket
  * @param parentFolder the folder above the cluster's, with a slash at its end. Only stacks of an
  *     early version have one
  * @param pathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
@@ -43,6 +44,13 @@ public record StorageSettings(
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static StorageSettings read(Environment environment) {
+    StorageSettings settings = readWithOptionalCluster(environment);
+    environment.required(CLUSTER, "the cluster's folder in the bucket");
+    return settings;
+  }
+
+  /** Like {@link #read}, for commands that write nothing to the bucket. */
+  public static StorageSettings readWithOptionalCluster(Environment environment) {
     String bucket = environment.required(BUCKET, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
       environment
@@ -51,7 +59,7 @@ public record StorageSettings(
               BUCKET,
               "is '" + bucket + "', which isn't a bucket name. Use a name such as vault-snapshots");
     }
-    String cluster = environment.required(CLUSTER, "the cluster's folder in the bucket");
+    String cluster = environment.text(CLUSTER).orElse("");
     if (!cluster.isEmpty() && !isValidClusterName(cluster)) {
       environment
           .problems()
@@ -72,7 +80,7 @@ public record StorageSettings(
 
   /** Returns the start of all keys of this cluster, such as {@code production/}. */
   public String keyPrefix() {
-    return cluster + "/";
+    return cluster.isEmpty() ? "" : cluster + "/";
   }
 
   /** Returns the {@code s3://} address of an object. */

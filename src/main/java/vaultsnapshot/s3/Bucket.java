@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.ChecksumMode;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -250,6 +251,27 @@ public final class Bucket {
       request.continuationToken(page.nextContinuationToken());
     } while (page.nextContinuationToken() != null);
     return objects;
+  }
+
+  /**
+   * Returns up to 1,000 keys in any folder.
+   *
+   * @param deep whether to return the keys in its subfolders instead of their names
+   */
+  public List<String> firstKeys(String folder, boolean deep)
+      throws BucketException, InterruptedException {
+    ListObjectsV2Request request =
+        ListObjectsV2Request.builder()
+            .bucket(settings.bucket())
+            .prefix(settings.fullKey(folder))
+            .delimiter(deep ? null : "/")
+            .build();
+    ListObjectsV2Response page = send(request, s3::listObjectsV2);
+    return Stream.concat(
+            page.commonPrefixes().stream().map(CommonPrefix::prefix),
+            page.contents().stream().map(S3Object::key))
+        .map(this::shortKey)
+        .toList();
   }
 
   /** Returns the tags of an object, and none if it doesn't exist. */

@@ -1,15 +1,19 @@
 package vaultsnapshot.selection;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.catalog.BucketOverview;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.config.Environment;
@@ -17,19 +21,24 @@ import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.errors.Problems;
 import vaultsnapshot.s3.Bucket;
+import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.S3Clients;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.Deadlines;
+import vaultsnapshot.text.Printable;
 
 /** Opens a cluster's catalog for a command, and closes its S3 client. */
 public final class CatalogConnection implements AutoCloseable {
   private static final String SCHEME = "s3://";
 
   private static final Pattern ADDRESS =
-      Pattern.compile(SCHEME + "(?<bucket>[^/]+)/(?<parent>(.+/)?)(?<cluster>[^/]+)/[^/]+");
+      Pattern.compile(
+          SCHEME + "(?<bucket>[^/]+)/(?<path>(?<parent>(.+?/)??)(?<key>([^/]+/)?[^/]+))");
 
   /** Dates in any order, such as 22.11.2026 or 11/22/26. */
   private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}.*";
+
+  private static final int MAX_EXAMPLES = 3;
 
   private final StorageSettings settings;
   private final S3Client s3;
@@ -41,14 +50,15 @@ public final class CatalogConnection implements AutoCloseable {
     this.catalog = new SnapshotCatalog(new Bucket(s3, settings, Deadlines.lookUp()));
   }
 
-  /** Opens the bucket and cluster that the environment variables name. */
-  public static CatalogConnection open(CommandContext context) throws InvalidInputException {
-    return open(context.environment());
+  /** Opens the bucket and cluster that the variables name, or else the bucket's only cluster. */
+  public static CatalogConnection open(CommandContext context)
+      throws IOException, InterruptedException {
+    return openFor(context, SnapshotSelector.NEWEST);
   }
 
   /** Opens the bucket and cluster of a snapshot that isn't a local file. */
   public static CatalogConnection openFor(CommandContext context, String snapshot)
-      throws InvalidInputException {
+      throws IOException, InterruptedException {
     if (isAddress(snapshot)) {
       return openAddress(context, snapshot);
     }
@@ -58,7 +68,13 @@ public final class CatalogConnection implements AutoCloseable {
           List.of("write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z"));
     }
     try {
-      return open(context);
+      CatalogConnection store = open(context, Map.of());
+      if (!store.settings.cluster().isEmpty()) {
+        return store;
+      }
+      try (store) {
+        return open(context, Map.of("CLUSTER_NAME", store.findCluster(snapshot)));
+      }
     } catch (InvalidInputException incomplete) {
       throw explain(incomplete, snapshot);
     }
@@ -66,7 +82,7 @@ public final class CatalogConnection implements AutoCloseable {
 
   /** Adds that {@code snapshot} isn't a file, because people can have mistyped its name. */
   public static InvalidInputException explain(InvalidInputException incomplete, String snapshot) {
-    return snapshot.equals(SnapshotSelector.NEWEST)
+    return SnapshotSelector.until(snapshot).isPresent()
             || isAddress(snapshot)
             || SnapshotFile.find(snapshot).isPresent()
         ? incomplete
@@ -85,15 +101,56 @@ public final class CatalogConnection implements AutoCloseable {
     if (!path.matches()) {
       throw unknownSnapshot(address);
     }
-    Map<String, String> variables = new HashMap<>(context.variables());
-    variables.put("SNAPSHOT_BUCKET", path.group("bucket"));
-    variables.put("SNAPSHOT_PREFIX", path.group("parent"));
-    variables.put("CLUSTER_NAME", path.group("cluster"));
-    return open(new Environment(variables, new Problems()));
+    Optional<String> cluster = clusterOf(path.group("key"));
+    if (cluster.isEmpty() && !BucketOverview.looksLikeSnapshot(address)) {
+      throw unknownSnapshot(address);
+    }
+    return open(
+        context,
+        Map.of(
+            "SNAPSHOT_BUCKET", path.group("bucket"),
+            "SNAPSHOT_PREFIX", cluster.isPresent() ? path.group("parent") : "",
+            "CLUSTER_NAME", cluster.orElse("")));
   }
 
-  private static CatalogConnection open(Environment environment) throws InvalidInputException {
-    StorageSettings settings = StorageSettings.read(environment);
+  /** Returns the key in the address of a snapshot that another tool stored. */
+  public static Optional<String> foreignKey(String address) {
+    Matcher path = ADDRESS.matcher(address);
+    return path.matches() && clusterOf(path.group("key")).isEmpty()
+        ? Optional.of(path.group("path"))
+        : Optional.empty();
+  }
+
+  private static Optional<String> clusterOf(String key) {
+    return SnapshotName.clusterOf(key.endsWith(".snap") ? key : key + ".snap");
+  }
+
+  private String findCluster(String snapshot) throws IOException, InterruptedException {
+    Optional<String> named = clusterOf(snapshot);
+    if (named.isPresent()) {
+      return named.get();
+    }
+    String found;
+    try {
+      BucketOverview overview = BucketOverview.read(catalog().bucket());
+      if (overview.onlyCluster().isPresent()) {
+        return overview.onlyCluster().get();
+      }
+      found = describe(overview, true);
+    } catch (BucketException failure) {
+      found = "The search for it failed: " + failure.getMessage();
+    }
+    throw new InvalidInputException(
+        "Settings",
+        List.of("CLUSTER_NAME isn't set. Set it to the cluster's folder in the bucket. " + found));
+  }
+
+  private static CatalogConnection open(CommandContext context, Map<String, String> replaced)
+      throws InvalidInputException {
+    Map<String, String> variables = new HashMap<>(context.variables());
+    variables.putAll(replaced);
+    Environment environment = new Environment(variables, new Problems());
+    StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
     environment.problems().throwIfAny("Settings");
     requireRegion();
     return new CatalogConnection(settings);
@@ -116,9 +173,36 @@ public final class CatalogConnection implements AutoCloseable {
   }
 
   /** Returns the message for a search without results. */
-  public String notFound() {
-    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one."
-        .formatted(settings.location(settings.keyPrefix()));
+  public String notFound() throws InterruptedException {
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one. %s"
+        .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
+  }
+
+  /** Names the snapshots of other tools. Returns an empty text if there is nothing to say. */
+  public String describeBucket(boolean withClusters) throws InterruptedException {
+    try {
+      return describe(BucketOverview.read(catalog().bucket()), withClusters);
+    } catch (BucketException limitedToOneFolder) {
+      return "";
+    }
+  }
+
+  private String describe(BucketOverview overview, boolean withClusters) {
+    List<String> lines = new ArrayList<>();
+    if (withClusters) {
+      lines.add(
+          "Clusters in %s: %s"
+              .formatted(
+                  overview.complete() ? "the bucket" : "the bucket's first folders",
+                  overview.clusters().isEmpty() ? "none" : String.join(", ", overview.clusters())));
+    }
+    if (!overview.foreignKeys().isEmpty()) {
+      lines.add("The bucket has snapshots of other tools. To use one, type its address, such as:");
+      overview.foreignKeys().reversed().stream()
+          .limit(MAX_EXAMPLES)
+          .forEach(key -> lines.add("  " + Printable.shellWord(settings.location(key))));
+    }
+    return String.join("\n", lines);
   }
 
   /** Returns the snapshot's name from its name, key or address. */
@@ -133,7 +217,7 @@ public final class CatalogConnection implements AutoCloseable {
         List.of(
             Files.isDirectory(Path.of(text))
                 ? "it is a folder. Name the file in it"
-                : "it is neither a file nor a snapshot's name, key or address. Use for example 20261122T020000Z, prod/20261122T020000Z.snap or s3://bucket/prod/20261122T020000Z.snap"));
+                : "it is neither a file nor a snapshot's name, key or address. Use for example 20261122T020000Z, prod/20261122T020000Z.snap or s3://bucket/prod/20261122T020000Z.snap. A snapshot of another tool needs its whole address"));
   }
 
   @Override

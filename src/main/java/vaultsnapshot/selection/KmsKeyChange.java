@@ -30,7 +30,9 @@ public final class KmsKeyChange {
   public static Optional<String> describe(CommandContext context, TemporarySnapshot snapshot)
       throws IOException, InterruptedException {
     Seal seal = snapshot.seal();
-    if (!seal.type().equals("awskms") || !CatalogConnection.isAddress(snapshot.location())) {
+    if (!seal.type().equals("awskms")
+        || !CatalogConnection.isAddress(snapshot.location())
+        || CatalogConnection.foreignKey(snapshot.location()).isPresent()) {
       return Optional.empty();
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot.location())) {
@@ -76,7 +78,8 @@ public final class KmsKeyChange {
   private static Optional<String> otherKey(
       CatalogConnection store, ListedSnapshot earlier, Seal seal)
       throws IOException, InterruptedException {
-    try (InputStream in = SnapshotInBucket.select(store, earlier.name()).open(Deadlines.lookUp())) {
+    try (InputStream in =
+        SnapshotInBucket.select(store, earlier.name().key()).open(Deadlines.lookUp())) {
       Seal other = SnapshotOrigin.readSeal(in);
       return other.hasKeyOf(seal)
           ? Optional.empty()

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import vaultsnapshot.archive.ArchiveReader;
 import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.stream.BoundedCall;
@@ -29,13 +30,27 @@ public interface SelectedSnapshot extends AutoCloseable {
   long sizeBytes();
 
   /** Returns the time when it was taken, or nothing for a damaged file. */
-  Optional<Instant> takenAt();
+  default Optional<Instant> takenAt() {
+    try (InputStream in = open(Deadlines.lookUp());
+        ArchiveReader archive = new ArchiveReader(in)) {
+      return Optional.of(archive.time());
+    } catch (IOException damaged) {
+      return Optional.empty();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
 
   /** Returns the ID of its cluster, if the object's metadata contains it. */
-  Optional<String> clusterId();
+  default Optional<String> clusterId() {
+    return Optional.empty();
+  }
 
   /** Names its cluster, if the object's metadata does. */
-  Optional<String> cluster();
+  default Optional<String> cluster() {
+    return Optional.empty();
+  }
 
   /** Opens the snapshot. The caller closes the stream. */
   InputStream open(Instant deadline) throws IOException, InterruptedException;

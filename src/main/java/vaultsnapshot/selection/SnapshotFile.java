@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.archive.ArchiveReader;
 import vaultsnapshot.archive.RepackedFile;
 import vaultsnapshot.errors.ExplainedException;
 
@@ -37,26 +36,6 @@ public record SnapshotFile(Path path, long sizeBytes, FileTime modified)
   @Override
   public String title() {
     return path.getFileName().toString();
-  }
-
-  @Override
-  public Optional<Instant> takenAt() {
-    try (InputStream in = Files.newInputStream(path);
-        ArchiveReader archive = new ArchiveReader(in)) {
-      return Optional.of(archive.time());
-    } catch (IOException damaged) {
-      return Optional.empty();
-    }
-  }
-
-  @Override
-  public Optional<String> clusterId() {
-    return Optional.empty();
-  }
-
-  @Override
-  public Optional<String> cluster() {
-    return Optional.empty();
   }
 
   @Override

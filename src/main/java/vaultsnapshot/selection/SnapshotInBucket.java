@@ -8,32 +8,34 @@ import vaultsnapshot.catalog.ObjectMetadata;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.s3.BucketObject;
+import vaultsnapshot.text.Printable;
 
 /** One version of a snapshot in S3. */
-public record SnapshotInBucket(CatalogConnection store, SnapshotName name, BucketObject version)
+public record SnapshotInBucket(CatalogConnection store, BucketObject version)
     implements SelectedSnapshot {
   /** Selects the current version. */
-  public static SnapshotInBucket select(CatalogConnection store, SnapshotName name)
+  public static SnapshotInBucket select(CatalogConnection store, String key)
       throws IOException, InterruptedException {
     BucketObject version =
         store
             .catalog()
-            .find(name)
+            .bucket()
+            .head(key)
             .orElseThrow(() ->
                 new ExplainedException(
                     "%s doesn't exist. To see all snapshots, run 'vault-snapshot list'."
-                        .formatted(store.settings().location(name.key()))));
-    return new SnapshotInBucket(store, name, version);
+                        .formatted(store.settings().location(key))));
+    return new SnapshotInBucket(store, version);
   }
 
   @Override
   public String location() {
-    return version.location();
+    return store.settings().location(version.key());
   }
 
   @Override
   public String title() {
-    return store.settings().cluster();
+    return name().map(SnapshotName::cluster).orElse(version.key());
   }
 
   @Override
@@ -43,7 +45,14 @@ public record SnapshotInBucket(CatalogConnection store, SnapshotName name, Bucke
 
   @Override
   public Optional<Instant> takenAt() {
-    return Optional.of(ObjectMetadata.takenAt(name, version));
+    return name()
+        .map(name -> ObjectMetadata.takenAt(name, version))
+        .or(SelectedSnapshot.super::takenAt);
+  }
+
+  /** Snapshots of other tools have none. */
+  private Optional<SnapshotName> name() {
+    return SnapshotName.parse(store.settings().cluster(), version.key());
   }
 
   @Override
@@ -61,7 +70,11 @@ public record SnapshotInBucket(CatalogConnection store, SnapshotName name, Bucke
     if (!version.isReadable()) {
       throw new ExplainedException(
           "%s can't be read, because it is archived in %s. Run the command below and wait until S3 has restored the object, which takes up to 12 hours. Then try again.\n  aws s3api restore-object --bucket %s --key %s --restore-request Days=7"
-              .formatted(location(), version.storageClass(), version.bucket(), version.key()));
+              .formatted(
+                  location(),
+                  version.storageClass(),
+                  version.bucket(),
+                  Printable.shellWord(store.settings().fullKey(version.key()))));
     }
     return store.catalog().until(deadline).open(version);
   }

@@ -29,18 +29,24 @@ public final class SnapshotSelector {
       return SnapshotFile.select(file.get());
     }
     CatalogConnection store = CatalogConnection.openFor(context, argument);
-    return SnapshotInBucket.select(store, name(context, store, argument));
+    Optional<String> foreign = CatalogConnection.foreignKey(argument);
+    return SnapshotInBucket.select(
+        store, foreign.isPresent() ? foreign.get() : name(context, store, argument).key());
   }
 
   /** Returns the name of the snapshot in {@code store} that {@code argument} selects. */
   public static SnapshotName name(CommandContext context, CatalogConnection store, String argument)
       throws IOException, InterruptedException {
     Optional<Instant> until = until(argument);
-    return until.isPresent()
-        ? new NewestSnapshot(store.catalog(), context.err()::println)
-            .find(until.get())
-            .orElseThrow(() -> new ExplainedException(store.notFound()))
-        : store.name(argument);
+    if (until.isEmpty()) {
+      return store.name(argument);
+    }
+    Optional<SnapshotName> newest =
+        new NewestSnapshot(store.catalog(), context.err()::println).find(until.get());
+    if (newest.isEmpty()) {
+      throw new ExplainedException(store.notFound());
+    }
+    return newest.get();
   }
 
   /** Returns up to when {@code argument} selects the newest data; empty if it names a snapshot. */

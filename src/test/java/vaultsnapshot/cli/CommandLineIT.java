@@ -316,6 +316,36 @@ final class CommandLineIT {
     assertThat(damaged.out()).contains("BAD", "ended early");
   }
 
+  /** In an outage, people only know the bucket. */
+  @Test
+  void commandsThatReadNeedNoClusterName() {
+    String own = "cli-" + UUID.randomUUID();
+    LocalAws.shared().createBucket(own);
+    String key = "prod/20201122T020000Z.snap";
+    String foreign = "vault backup/raft_snapshot-20261201.snap";
+    for (String each : List.of(key, foreign, "raft.snap", "logs/today.txt")) {
+      s3().putObject(request -> request.bucket(own).key(each), Path.of(VAULT));
+    }
+    CommandLineProcess cli = new CommandLineProcess(folder, Map.of("SNAPSHOT_BUCKET", own));
+    String address = "s3://" + own + "/";
+
+    Result listed = cli.run("list");
+    assertThat(listed.out()).as(listed.err()).contains(key);
+    assertThat(listed.err()).contains("'" + address + foreign + "'", address + "raft.snap");
+    assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
+    assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();
+    assertThat(cli.run("snapshot").err()).contains("CLUSTER_NAME isn't set");
+
+    s3().putObject(request -> request.bucket(own).key(key.replace("prod", "test")), Path.of(VAULT));
+    Result unclear = cli.run("usage", "--without-keys");
+    assertThat(unclear.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(unclear.err()).contains("CLUSTER_NAME isn't set", "prod, test");
+    assertThat(cli.run("usage", "--without-keys", key).exitCode()).as("names its cluster").isZero();
+
+    Map<String, String> mistyped = Map.of("SNAPSHOT_BUCKET", own, "CLUSTER_NAME", "prd");
+    assertThat(new CommandLineProcess(folder, mistyped).run("list").err()).contains("prod, test");
+  }
+
   private static Map<String, String> environment(String cluster) {
     return Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", cluster);
   }
