@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import vaultsnapshot.contents.IsolatedContents;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.ServerVersion;
 import vaultsnapshot.errors.InvalidInputException;
@@ -98,11 +96,12 @@ final class OpenCommand implements Callable<Integer> {
         context.err().println("Starting a temporary server.");
         TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
         try {
-          server.load(
-              source,
-              () -> context.err().println("Waiting until the server has loaded the snapshot."),
-              deadline);
-          context.err().println("Left out: " + leftOut(source));
+          context.err().println("Waiting until the server has loaded the snapshot.");
+          context.err().print(RestoreTexts.report(server.load(source, deadline)));
+          context
+              .err()
+              .println(
+                  "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
           context
               .err()
               .println(
@@ -120,12 +119,6 @@ final class OpenCommand implements Callable<Integer> {
         }
       }
     }
-  }
-
-  private static String leftOut(OpenSnapshot snapshot) throws IOException {
-    List<String> all = new ArrayList<>(new IsolatedContents(snapshot).leftOut());
-    all.add("all leases, audit devices and plugins");
-    return String.join(", ", all);
   }
 
   /** Shows how to use the server, and waits for Ctrl-C. */

@@ -1,21 +1,25 @@
 package vaultsnapshot.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.backup.BackupException;
+import vaultsnapshot.catalog.ListedSnapshot;
+import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
+import vaultsnapshot.config.Environment;
 import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.errors.ExplainedException;
-import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.restore.TargetCluster;
 import vaultsnapshot.selection.CatalogConnection;
-import vaultsnapshot.selection.SnapshotFile;
 import vaultsnapshot.selection.SnapshotSelector;
+import vaultsnapshot.stream.CopyingInputStream;
 import vaultsnapshot.stream.ProgressInputStream;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.Deadlines;
@@ -24,64 +28,65 @@ import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.VaultSession;
 
 /**
- * Backs up the data that a restore replaces. The backup goes into the bucket. It goes into a local
- * file if no bucket is set, if the backup fails there, or if the cluster is new. The data of a new
- * cluster doesn't belong into the bucket, where it would become the newest snapshot.
+ * Backs up the data that a restore replaces. The backup goes into the folder {@code CLUSTER_NAME}
+ * only if that is the cluster's own folder, and otherwise into a local file. In another cluster's
+ * folder, it would become the newest snapshot and cause an alarm.
+ *
+ * @param folder the cluster's own folder
  */
-final class PresentData implements AutoCloseable {
-  private final CommandContext context;
-  private final Optional<BackupServices> services;
-
-  private PresentData(CommandContext context, Optional<BackupServices> services) {
-    this.context = context;
-    this.services = services;
-  }
-
+record PresentData(CommandContext context, Optional<StorageSettings> folder) {
   /**
-   * Reads the bucket's settings.
+   * Decides where the backup goes.
    *
-   * @param snapshot the snapshot to restore. If it is a file, the bucket is optional
+   * @param hasOwnId false if another cluster may have the same cluster ID
    */
-  static PresentData open(CommandContext context, String snapshot) throws InvalidInputException {
-    boolean withoutBucket =
-        SnapshotFile.find(snapshot).isPresent()
-            && context.environment().text("SNAPSHOT_BUCKET").isEmpty();
-    try {
-      return new PresentData(
-          context,
-          withoutBucket ? Optional.empty() : Optional.of(BackupServices.open(context, true)));
-    } catch (InvalidInputException incomplete) {
-      throw CatalogConnection.explain(incomplete, snapshot);
+  static PresentData of(CommandContext context, TargetCluster cluster, boolean hasOwnId)
+      throws InterruptedException {
+    Environment environment = context.environment();
+    if (hasOwnId
+        && !cluster.contents().isEmpty()
+        && environment.text("SNAPSHOT_BUCKET").isPresent()
+        && environment.text("CLUSTER_NAME").isPresent()) {
+      try (CatalogConnection store = CatalogConnection.open(context)) {
+        if (newestClusterId(store.catalog()).map(cluster.node().clusterId()::equals).orElse(true)) {
+          return new PresentData(context, Optional.of(store.settings()));
+        }
+      } catch (IOException failure) {
+        context.err().println("The backup can't go into the bucket. " + failure.getMessage());
+      }
     }
+    return new PresentData(context, Optional.empty());
   }
 
-  /** Returns where the backup of {@code cluster} will be. */
-  String location(TargetCluster cluster) {
-    return storage()
-        .filter(_ -> !cluster.contents().isEmpty())
+  private static Optional<String> newestClusterId(SnapshotCatalog catalog)
+      throws IOException, InterruptedException {
+    Optional<SnapshotName> newest =
+        catalog.list().stream()
+            .map(ListedSnapshot::name)
+            .filter(name -> !name.beforeRestore())
+            .findFirst();
+    return newest.isEmpty()
+        ? Optional.empty()
+        : catalog.find(newest.get()).flatMap(stored -> stored.clusterId());
+  }
+
+  /** Returns where the backup will be. */
+  String location() {
+    return folder
         .map(storage -> storage.location(storage.keyPrefix()))
         .orElse("a file in this folder");
-  }
-
-  /** Returns {@code CLUSTER_NAME}. */
-  Optional<String> clusterName() {
-    return storage().map(StorageSettings::cluster);
-  }
-
-  private Optional<StorageSettings> storage() {
-    return services.map(open -> open.dependencies().settings().storage());
   }
 
   /**
    * Takes the backup, and returns the snapshot's address or file. Unlike a key, both work with any
    * {@code CLUSTER_NAME}.
    */
-  String backUp(VaultSession cluster, TargetCluster contents)
-      throws IOException, InterruptedException {
-    if (services.isPresent() && !contents.contents().isEmpty()) {
-      try {
-        String key = services.get().backUp(SnapshotSelector.BEFORE_RESTORE).object().key();
-        return storage().orElseThrow().location(key);
+  String backUp(VaultSession cluster) throws IOException, InterruptedException {
+    if (folder.isPresent()) {
+      try (BackupServices services = BackupServices.open(context, true)) {
+        return folder
+            .get()
+            .location(services.backUp(SnapshotSelector.BEFORE_RESTORE).object().key());
       } catch (BackupException failure) {
         context.err().println(failure.getMessage() + " Storing the data in a local file instead.");
       }
@@ -103,21 +108,24 @@ final class PresentData implements AutoCloseable {
               .formatted(file),
           refused);
     }
-    ProgressLine progress = new ProgressLine(context);
-    try (SnapshotDownload data = cluster.until(Deadlines.transfer()).download();
-        OutputStream out = Files.newOutputStream(file)) {
-      new ProgressInputStream(
-              data.body(), bytes -> progress.reached("Backup", bytes, Optional.empty()))
-          .transferTo(out);
-    } finally {
-      progress.clear();
+    try (OutputStream out = Files.newOutputStream(file)) {
+      download(context, cluster, out);
     }
-    SnapshotFile.select(file).verify(context);
     return file;
   }
 
-  @Override
-  public void close() {
-    services.ifPresent(BackupServices::close);
+  /** Takes a snapshot of the cluster, and verifies it. */
+  static void download(CommandContext context, VaultSession cluster, OutputStream out)
+      throws IOException, InterruptedException {
+    ProgressLine progress = new ProgressLine(context);
+    try (SnapshotDownload data = cluster.until(Deadlines.transfer()).download()) {
+      InputStream archive =
+          new ProgressInputStream(
+              data.body(),
+              bytes -> progress.reached("Reading the present data", bytes, Optional.empty()));
+      ArchiveVerifier.verify(new CopyingInputStream(archive, out));
+    } finally {
+      progress.clear();
+    }
   }
 }

@@ -1,33 +1,41 @@
 package vaultsnapshot.cli;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Instant;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.archive.VerifiedSnapshot;
+import vaultsnapshot.archive.SnapshotMeta;
 import vaultsnapshot.config.Environment;
 import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.config.VaultVariables;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotOrigin;
+import vaultsnapshot.contents.SnapshotRewriter.Purpose;
 import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.restore.PlainRestore;
+import vaultsnapshot.restore.Replacement;
 import vaultsnapshot.restore.Restore;
 import vaultsnapshot.restore.RestorePlan;
+import vaultsnapshot.restore.RewrittenRestore;
 import vaultsnapshot.restore.TargetCluster;
+import vaultsnapshot.selection.CatalogConnection;
 import vaultsnapshot.selection.SelectedSnapshot;
+import vaultsnapshot.selection.SnapshotFile;
 import vaultsnapshot.selection.SnapshotSelector;
+import vaultsnapshot.selection.SnapshotUnsealer;
+import vaultsnapshot.selection.TemporarySnapshot;
+import vaultsnapshot.stream.StagedFile;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.terminal.ProgressLine;
-import vaultsnapshot.terminal.StandardInput;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
 
@@ -37,9 +45,7 @@ import vaultsnapshot.vault.VaultSession;
     mixinStandardHelpOptions = true,
     header = "Replace all data of a cluster with a snapshot.",
     description =
-        "The command verifies the snapshot, shows what will be lost, and asks for the"
-            + " cluster's host name. Then it backs up the present data, restores the snapshot, and"
-            + " prints the next steps.")
+        "The command verifies the snapshot, asks for unseal keys if it needs any, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
 final class RestoreCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -60,6 +66,11 @@ final class RestoreCommand implements Callable<Integer> {
   private boolean move;
 
   @Option(
+      names = "--no-backup",
+      description = "Don't back up the present data, for example of a test copy.")
+  private boolean noBackup;
+
+  @Option(
       names = "--confirm",
       paramLabel = "HOST",
       description =
@@ -77,53 +88,30 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     formerOptions.refuseSecretFile();
     if (copy && move) {
-      throw refused("--copy and --move", "can't be used together");
+      throw HostConfirmation.refused("--copy and --move", "can't be used together");
     }
-    Instant deadline = Deadlines.transfer();
-    try (PresentData present = PresentData.open(context, argument);
-        SelectedSnapshot snapshot = SnapshotSelector.select(context, argument);
-        VaultClient vault = connect()) {
-      VaultSession cluster =
-          vault.login(
-              vault.findActiveNode(),
-              new Login.Token(new Secret(VaultVariables.token(context.environment()))));
+    try (VaultClient vault = connect();
+        SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
+      Secret token = new Secret(VaultVariables.token(context.environment()));
+      VaultSession cluster = vault.login(vault.findActiveNode(), new Login.Token(token));
       TargetCluster target = TargetCluster.read(cluster);
       if (newCluster) {
         target.requireNew();
       }
       SnapshotOrigin origin = new SnapshotOrigin();
-      VerifiedSnapshot content = snapshot.verify(context, origin);
-      RestorePlan plan =
-          new RestorePlan(target, snapshot.clusterId(), content.meta(), origin, newCluster);
+      SnapshotMeta meta = snapshot.verify(context, origin).meta();
+      RestorePlan plan = new RestorePlan(target, snapshot.clusterId(), meta, origin, newCluster);
       plan.requirePossible();
-      boolean isCopy = isCopy(plan, RestoreTexts.origin(snapshot, plan));
-      if (!plan.needsRewriting() && !isCopy) {
-        replaceData(
-            present,
-            snapshot,
-            content,
-            plan,
-            cluster,
-            "",
-            (restore, _) -> RestoreTexts.nextSteps(plan, run(restore, snapshot)));
-        return ExitCode.SUCCESS;
+      if (plan.needsRewriting() || isCopy(snapshot, plan)) {
+        restoreRewritten(cluster, snapshot, plan);
+      } else {
+        Restore.Upload upload =
+            () ->
+                new ProgressLine(context)
+                    .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
+        replaceData(cluster, snapshot, plan, new PlainRestore(plan, upload, snapshot.sizeBytes()));
       }
-      try (RewrittenRestore rewritten =
-          RewrittenRestore.open(context, cluster, plan, snapshot, isCopy, deadline)) {
-        replaceData(
-            present,
-            snapshot,
-            content,
-            plan,
-            cluster,
-            rewritten.leftOut(),
-            (restore, backupKey) -> {
-              try (SelectedSnapshot backup = SnapshotSelector.select(context, backupKey)) {
-                return RestoreTexts.afterRewriting(plan, rewritten.run(restore, backup, deadline));
-              }
-            });
-        return ExitCode.SUCCESS;
-      }
+      return ExitCode.SUCCESS;
     }
   }
 
@@ -131,141 +119,94 @@ final class RestoreCommand implements Callable<Integer> {
     Environment environment = context.environment();
     VaultVariables.token(environment);
     VaultSettings settings = VaultVariables.settings(environment);
-    environment.problems().throwIfAny("Settings");
+    try {
+      environment.problems().throwIfAny("Settings");
+    } catch (InvalidInputException incomplete) {
+      throw CatalogConnection.explain(incomplete, argument);
+    }
     return new VaultClient(settings, Deadlines.transfer());
   }
 
-  /** Returns whether the snapshot's cluster still runs, so that this restore makes a copy of it. */
-  private boolean isCopy(RestorePlan plan, String origin) throws IOException, InterruptedException {
-    if (copy || move || newCluster || plan.source() == RestorePlan.Source.TARGET) {
-      return copy;
+  /** Asks for all keys before the questions whose answers appear on the screen. */
+  private void restoreRewritten(VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan)
+      throws IOException, InterruptedException {
+    if (isUndecided(plan) && !context.terminal()) {
+      throw HostConfirmation.refused(
+          "--copy or --move",
+          "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
+              .formatted(RestoreTexts.origin(snapshot, plan)));
     }
-    if (!context.terminal()) {
-      if (plan.needsRewriting()) {
-        throw refused(
-            "--copy or --move",
-            "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
-                .formatted(origin));
-      }
-      return false;
-    }
-    while (true) {
-      StandardInput.discardUnread();
-      context
-          .out()
-          .print(
-              "The snapshot comes from %s. Does that cluster still run? (y/n): ".formatted(origin));
-      context.out().flush();
-      String answer = StandardInput.readLine(context.in(), "yes or no");
-      switch (answer.toLowerCase(Locale.ROOT)) {
-        case "y", "yes" -> {
-          return true;
-        }
-        case "n", "no" -> {
-          return false;
-        }
-        default -> {
-          // Ask again.
-        }
+    context.out().println(RestoreTexts.whyRewritten(plan));
+    try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
+        OpenSnapshot source =
+            SnapshotUnsealer.unseal(context, file.read(), "the snapshot's unseal key");
+        StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
+      PresentData.download(context, cluster, present);
+      SealedSnapshot sealed = new SealedSnapshot(() -> new BufferedInputStream(present.open()));
+      try (OpenSnapshot target =
+          SnapshotUnsealer.unseal(context, sealed, SnapshotUnsealer.OWN_KEY, source.unsealKeys())) {
+        Purpose purpose = isCopy(snapshot, plan) ? Purpose.COPY : Purpose.MOVE;
+        replaceData(
+            cluster,
+            snapshot,
+            plan,
+            RewrittenRestore.prepare(source, target, purpose, plan.target().plugins()::has));
       }
     }
   }
 
-  /** Replaces the cluster's data, and returns the next steps. */
-  @FunctionalInterface
-  private interface Replacement {
-    String run(Restore restore, String backupKey) throws IOException, InterruptedException;
+  private boolean isUndecided(RestorePlan plan) {
+    return !copy && !move && !newCluster && plan.source() != RestorePlan.Source.TARGET;
+  }
+
+  /** Returns whether the snapshot's cluster still runs, so that this restore makes a copy of it. */
+  private boolean isCopy(SelectedSnapshot snapshot, RestorePlan plan)
+      throws IOException, InterruptedException {
+    String question =
+        "The snapshot comes from %s. Does that cluster still run? (y/n): "
+            .formatted(RestoreTexts.origin(snapshot, plan));
+    while (isUndecided(plan) && context.terminal()) {
+      String answer = HostConfirmation.ask(context, question, "yes or no");
+      copy = answer.matches("(?i)y|yes");
+      move = answer.matches("(?i)n|no");
+    }
+    return copy;
   }
 
   /** Shows the plan, asks, backs up the present data, replaces it, and prints the next steps. */
   private void replaceData(
-      PresentData present,
-      SelectedSnapshot snapshot,
-      VerifiedSnapshot content,
-      RestorePlan plan,
-      VaultSession cluster,
-      String leftOut,
-      Replacement replacement)
+      VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan, Replacement replacement)
       throws IOException, InterruptedException {
-    context.out().println(RestoreTexts.plan(snapshot, content, plan, present, leftOut));
-    confirm(plan, present.clusterName());
-    Restore restore = new Restore(cluster.until(Deadlines.transfer()), plan);
-    boolean finished = false;
-    try {
-      String backupKey = "";
-      if (!newCluster) {
-        backupKey = present.backUp(cluster, plan.target());
-        context.out().println(RestoreTexts.undo(plan, backupKey));
-      }
-      context.out().println(replacement.run(restore, backupKey));
-      finished = true;
-    } finally {
-      if (!finished) {
-        context.err().println(restore.effect().message());
-      }
-    }
-  }
-
-  private void confirm(RestorePlan plan, Optional<String> clusterName)
-      throws IOException, InterruptedException {
-    String hostName = plan.target().hostNames().getFirst();
-    if (confirmed.isEmpty() && !context.terminal()) {
-      throw refused(
-          "--confirm",
-          "is missing, and there is no terminal to ask you. To restore, add --confirm %s"
-              .formatted(hostName));
-    }
-    if (confirmed.isEmpty()) {
-      StandardInput.discardUnread();
-      context
-          .out()
-          .print("To replace this cluster's data, type its host name (" + hostName + "): ");
-      context.out().flush();
-    }
-    String typed =
-        confirmed.isPresent()
-            ? confirmed.get()
-            : StandardInput.readLine(context.in(), "the host name");
-    if (!plan.isConfirmedBy(typed, clusterName)) {
-      throw refused(
-          "Wrong host name",
-          "got '%s', expected '%s'%s"
-              .formatted(
-                  typed,
-                  hostName,
-                  Optional.of(typed).equals(clusterName)
-                      ? ". CLUSTER_NAME isn't enough, because the snapshot wasn't taken from this cluster"
-                      : ""));
-    }
-  }
-
-  private static InvalidInputException refused(String subject, String problem) {
-    return new InvalidInputException(subject, List.of(problem + ". The cluster was not changed."));
-  }
-
-  private boolean run(Restore restore, SelectedSnapshot snapshot)
-      throws IOException, InterruptedException {
-    Instant deadline = Deadlines.transfer();
-    InputStream archive = snapshot.open(deadline);
-    return send(
+    TargetCluster target = plan.target();
+    Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
+    // A copy can have the cluster ID of the original.
+    boolean mayBeCopy = plan.source() == RestorePlan.Source.OTHER_NODES;
+    Optional<PresentData> backup =
+        newCluster || noBackup
+            ? Optional.empty()
+            : Optional.of(PresentData.of(context, target, !mayBeCopy));
+    context.out().print(RestoreTexts.plan(snapshot, plan, replacement, backup, clusterName));
+    HostConfirmation.require(
         context,
-        restore,
-        new ProgressLine(context).follow(archive, "Restoring", snapshot.sizeBytes()),
-        snapshot.sizeBytes());
-  }
-
-  /**
-   * Sends an archive, closes it, and waits until the node has applied it.
-   *
-   * @return whether the node is sealed now
-   */
-  static boolean send(CommandContext context, Restore restore, InputStream archive, long sizeBytes)
-      throws IOException, InterruptedException {
-    context.out().println("Restoring. Don't interrupt this.");
-    try (archive) {
-      restore.send(archive, sizeBytes);
+        target,
+        confirmed,
+        "replace this cluster's data",
+        clusterName.filter(_ -> plan.acceptsClusterName()));
+    Instant begin = context.clock().instant();
+    Restore restore =
+        new Restore(cluster.until(Deadlines.transfer()), target, context.out()::println);
+    try {
+      if (backup.isPresent()) {
+        context.out().println(NextSteps.undo(plan, backup.get().backUp(cluster)));
+      }
+      replacement.run(restore);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      context.err().println(restore.effect().message());
+      throw failure;
     }
-    context.out().println("The node accepted the snapshot. Waiting until it has applied it.");
-    return restore.awaitCompletion();
+    context.out().println(NextSteps.after(plan, replacement, restore));
+    if (!copy && !(snapshot instanceof SnapshotFile)) {
+      context.out().println(NextSteps.otherSnapshot(begin));
+    }
   }
 }

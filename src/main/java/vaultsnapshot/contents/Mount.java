@@ -17,9 +17,9 @@ public record Mount(String table, JsonObject description) {
 
   private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
-  /** The types that need no plugin. */
+  /** The types that both products have, although their plugin catalogs don't list them. */
   private static final Set<String> BUILT_IN =
-      Set.of("system", "cubbyhole", "identity", "token", "generic");
+      Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
   /** The types that never connect to other systems. {@code cert} downloads revocation lists. */
   private static final Set<String> SELF_CONTAINED =
@@ -47,6 +47,22 @@ public record Mount(String table, JsonObject description) {
     return description.get("type").getAsString();
   }
 
+  /** Returns its plugin's place in the catalog, such as {@code auth/ldap}. */
+  String plugin() {
+    // Before Vault 1.0, all external plugins had the type "plugin".
+    String name =
+        Json.object(description, "config")
+            .flatMap(config -> Json.text(config, "plugin_name"))
+            .filter(_ -> type().equals("plugin"))
+            .orElse(type());
+    return (isLogin() ? "auth/" : "secret/") + name;
+  }
+
+  /** Returns the folder of its entries in its namespace. */
+  String folder() {
+    return rootType().equals("system") ? "sys/" : (isLogin() ? "auth/" : "logical/") + uuid() + "/";
+  }
+
   public boolean isLogin() {
     return table.endsWith("auth");
   }
@@ -57,7 +73,7 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** In namespaces, the names of some types have a prefix. */
-  private String rootType() {
+  String rootType() {
     return type().replaceFirst("^ns_", "");
   }
 

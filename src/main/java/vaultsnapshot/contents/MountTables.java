@@ -125,14 +125,13 @@ final class MountTables {
     Map<String, JsonObject> contents = new TreeMap<>();
     for (Map.Entry<String, byte[]> entry : snapshot.entries().entrySet()) {
       if ((entry.getKey() + "/").startsWith(folder + table + "/")) {
-        byte[] content = snapshot.keyring().decrypt(entry.getKey(), entry.getValue());
-        contents.put(entry.getKey(), Keyring.parse(entry.getKey(), content));
+        contents.put(entry.getKey(), snapshot.json(entry.getKey(), entry.getValue()));
       }
     }
     return contents;
   }
 
-  private static Stream<JsonObject> descriptions(JsonObject content) {
+  static Stream<JsonObject> descriptions(JsonObject content) {
     if (!content.has("entries")) {
       return Stream.of(content);
     }

@@ -18,7 +18,7 @@ import vaultsnapshot.text.Printable;
  * <p>OpenBao repeats the structure of the whole snapshot below {@code namespaces/UUID/}.
  */
 public final class Namespace {
-  private static final String LIST = "core/namespaces/";
+  static final String LIST = "core/namespaces/";
 
   static final String ENTRIES =
       "(namespaces/[^/]+/)?core/namespaces/.+|namespaces/[^/]+/core/keyring";
@@ -89,6 +89,10 @@ public final class Namespace {
     return snapshot.entries().containsKey(folder + Keyring.ENTRY);
   }
 
+  boolean isOfOpenBao() {
+    return ServerVersion.isOpenBao(snapshot.entries().keySet());
+  }
+
   /** Returns the KV secrets. */
   public KvSecrets kvSecrets() {
     return new KvSecrets(this);
@@ -148,7 +152,7 @@ public final class Namespace {
 
   /** Returns the folder of the entries of an engine or login method. */
   String folderOf(Mount mount) {
-    return (mount.isLogin() ? folder + "auth/" : enginesFolder()) + mount.uuid() + "/";
+    return folder + mount.folder();
   }
 
   /** Returns the entries of an engine that match, by their keys below the engine. */

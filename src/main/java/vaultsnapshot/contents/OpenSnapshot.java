@@ -64,10 +64,7 @@ public record OpenSnapshot(
 
   /** Returns the {@code name} and {@code id} of the cluster that wrote the snapshot. */
   public Optional<JsonObject> cluster() throws IOException {
-    Optional<byte[]> content = content(SnapshotRewriter.CLUSTER);
-    return content.isPresent()
-        ? Optional.of(Keyring.parse(SnapshotRewriter.CLUSTER, content.get()))
-        : Optional.empty();
+    return json(SnapshotRewriter.CLUSTER);
   }
 
   /** Decrypts every entry and returns the number of entries for each result. */
@@ -101,6 +98,17 @@ public record OpenSnapshot(
   Optional<byte[]> content(String key) throws DamagedArchiveException {
     byte[] value = entries.get(key);
     return value == null ? Optional.empty() : Optional.of(keyring.decrypt(key, value));
+  }
+
+  /** Decrypts an entry that contains JSON. */
+  JsonObject json(String key, byte[] value) throws IOException {
+    return Keyring.parse(key, keyring.decrypt(key, value));
+  }
+
+  /** Returns the decrypted JSON of one of {@link #entries}. */
+  Optional<JsonObject> json(String key) throws IOException {
+    byte[] value = entries.get(key);
+    return value == null ? Optional.empty() : Optional.of(json(key, value));
   }
 
   @Override

@@ -17,20 +17,14 @@ import vaultsnapshot.errors.ExplainedException;
  * The product and version of a server.
  *
  * @param number such as {@code 2.7.2}; empty before Vault 1.9
- * @param hasNamespaces whether its data has namespaces of OpenBao
  */
-public record ServerVersion(boolean openBao, Optional<Version> number, boolean hasNamespaces) {
+public record ServerVersion(boolean openBao, Optional<Version> number) {
   /** Only OpenBao writes this entry. Vault's is {@code core/master}. */
   private static final String OPENBAO_KEY = "core/root-key";
 
   private static final String VERSIONS = "core/versions/";
-  private static final String NAMESPACES = "core/namespaces/";
 
-  static final String ENTRIES = String.join("|", OPENBAO_KEY, VERSIONS + ".*", NAMESPACES + ".*");
-
-  /** Another product writes its own. */
-  static final String OF_ONE_PRODUCT =
-      String.join("|", OPENBAO_KEY, "core/master", VERSIONS + ".*");
+  static final String ENTRIES = OPENBAO_KEY + "|" + VERSIONS + ".*";
 
   /** Reads the version that was installed last. */
   static ServerVersion of(OpenSnapshot snapshot) throws IOException {
@@ -48,7 +42,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number, boolean h
         }
       }
     }
-    return of(snapshot.entries().keySet(), number);
+    return new ServerVersion(isOpenBao(snapshot.entries().keySet()), number);
   }
 
   /**
@@ -63,19 +57,17 @@ public record ServerVersion(boolean openBao, Optional<Version> number, boolean h
         keys.add(reader.key());
       }
     }
-    return of(
-        keys,
+    return new ServerVersion(
+        isOpenBao(keys),
         keys.stream()
             .filter(key -> key.startsWith(VERSIONS))
             .map(key -> Version.parse(key.substring(VERSIONS.length())))
             .max(Comparator.naturalOrder()));
   }
 
-  private static ServerVersion of(Set<String> keys, Optional<Version> number) {
-    return new ServerVersion(
-        keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys),
-        number,
-        keys.stream().anyMatch(key -> key.startsWith(NAMESPACES)));
+  /** Decides by the keys of the entries in {@code core/}. */
+  static boolean isOpenBao(Set<String> keys) {
+    return keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys);
   }
 
   /**
@@ -95,18 +87,10 @@ public record ServerVersion(boolean openBao, Optional<Version> number, boolean h
           "The snapshot comes from %s, and the cluster runs %s. Upgrade the cluster first."
               .formatted(other, this));
     }
-    if (!canRead(other)) {
-      throw new ExplainedException(
-          "The snapshot has namespaces of OpenBao, which HashiCorp Vault can't read.");
-    }
   }
 
-  /** Returns whether this server can read the other's data. */
-  public boolean canRead(ServerVersion other) {
-    return !isOlderThan(other) && (openBao || !other.hasNamespaces);
-  }
-
-  private boolean isOlderThan(ServerVersion other) {
+  /** Returns whether this is an older version of the same product, which can't read its data. */
+  public boolean isOlderThan(ServerVersion other) {
     return other.openBao == openBao
         && other.number.isPresent()
         && number.isPresent()
@@ -120,8 +104,6 @@ public record ServerVersion(boolean openBao, Optional<Version> number, boolean h
 
   @Override
   public String toString() {
-    return (openBao ? "OpenBao " : "Vault ")
-        + number.map(Version::toString).orElse("before 1.9")
-        + (hasNamespaces ? " with namespaces" : "");
+    return (openBao ? "OpenBao " : "Vault ") + number.map(Version::toString).orElse("before 1.9");
   }
 }

@@ -19,6 +19,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private static final String ENGINES = "logical/";
 
   private final Set<String> engineIds = new HashSet<>();
+  private final Set<String> coreKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
 
   @Override
@@ -28,18 +29,29 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       engineIds.add(key.substring(ENGINES.length(), end < 0 ? key.length() : end));
     } else if (key.equals(SealedSnapshot.SEAL_CONFIG) || key.equals(SealedSnapshot.ROOT_KEY)) {
       sealEntries.put(key, value);
+    } else if (key.startsWith("core/")) {
+      coreKeys.add(key);
     }
   }
 
   /** Reads the seal from the beginning of an archive, without verifying it. */
   public static Seal readSeal(InputStream archive) throws IOException {
+    return readBeginning(archive).seal();
+  }
+
+  /** Reads enough of an archive to know the seal and the product. */
+  public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {
       while (origin.sealEntries.size() < 2 && reader.next("core/")) {
         origin.accept(reader.key(), reader.value());
       }
     }
-    return origin.seal();
+    return origin;
+  }
+
+  public boolean isOpenBao() {
+    return ServerVersion.isOpenBao(coreKeys);
   }
 
   /** Returns the UUIDs of the secrets engines that contain data. */

@@ -3,6 +3,7 @@ package vaultsnapshot.contents;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
+import vaultsnapshot.errors.ExplainedException;
 
 /**
  * The keys of a transit engine, in the form that {@code transit/restore} accepts.
@@ -11,6 +12,11 @@ import java.util.Optional;
  * archive/NAME}.
  */
 public final class TransitBackups {
+  /** The types of keys are stored as numbers. Both products agree on those below this one. */
+  private static final int OPENBAOS_HMAC = 10;
+
+  private static final int VAULTS_HMAC = 11;
+
   private final Namespace namespace;
   private final String folder;
 
@@ -28,8 +34,8 @@ public final class TransitBackups {
     void accept(String name, Content<JsonObject> backup) throws IOException, InterruptedException;
   }
 
-  /** Reads all keys that users created. */
-  public void read(Receiver receiver) throws IOException, InterruptedException {
+  /** Reads all keys that users created, for OpenBao or for Vault. */
+  public void readFor(boolean openBao, Receiver receiver) throws IOException, InterruptedException {
     try (EntryReader archives = namespace.open();
         EntryReader policies = namespace.open()) {
       while (policies.next(folder + "policy/")) {
@@ -42,19 +48,39 @@ public final class TransitBackups {
               archives.find(folder + "archive/" + name)
                   ? Optional.of(namespace.content(archives))
                   : Optional.empty();
-          receiver.accept(name, () -> backup(name, policy, archive));
+          receiver.accept(name, () -> backup(name, policy, archive, openBao));
         }
       }
     }
   }
 
-  private static JsonObject backup(
-      String name, Content<byte[]> policy, Optional<Content<byte[]>> archive) throws IOException {
+  private JsonObject backup(
+      String name, Content<byte[]> policy, Optional<Content<byte[]>> archive, boolean forOpenBao)
+      throws IOException {
+    JsonObject key = Keyring.parse(name, policy.read());
+    if (forOpenBao != namespace.isOfOpenBao() && !convert(key, forOpenBao)) {
+      throw new ExplainedException(
+          "%s has no keys of this type.".formatted(forOpenBao ? "OpenBao" : "Vault"));
+    }
     JsonObject backup = new JsonObject();
-    backup.add("policy", Keyring.parse(name, policy.read()));
+    backup.add("policy", key);
     if (archive.isPresent()) {
       backup.add("archived_keys", Keyring.parse(name, archive.get().read()));
     }
     return backup;
+  }
+
+  /**
+   * Gives a key's type the number that it has in the other product.
+   *
+   * @return false if that product doesn't have the type
+   */
+  static boolean convert(JsonObject policy, boolean toOpenBao) {
+    int type = policy.get("type").getAsInt();
+    if (type == (toOpenBao ? VAULTS_HMAC : OPENBAOS_HMAC)) {
+      policy.addProperty("type", toOpenBao ? OPENBAOS_HMAC : VAULTS_HMAC);
+      return true;
+    }
+    return type < OPENBAOS_HMAC;
   }
 }

@@ -30,12 +30,14 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
 
   @Override
   public void read(Receiver receiver) throws IOException, InterruptedException {
-    backups.read((name, backup) ->
-        receiver.accept(
-            new Item(
-                engine + "keys/" + name,
-                target -> compare(target, backup.read()),
-                target -> write(target, backup.read()))));
+    backups.readFor(
+        api.isOpenBao(),
+        (name, backup) ->
+            receiver.accept(
+                new Item(
+                    engine + "keys/" + name,
+                    target -> compare(target, backup.read()),
+                    target -> write(target, backup.read()))));
   }
 
   private Difference compare(String target, JsonObject backup)

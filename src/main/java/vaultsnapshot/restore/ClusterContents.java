@@ -25,8 +25,8 @@ import vaultsnapshot.vault.http.VaultOperation;
 public record ClusterContents(
     Map<String, List<String>> names, boolean complete, Set<String> engineIds) {
   private static final Set<String> DEFAULT_TYPES =
-      Set.of("system", "cubbyhole", "identity", "token");
-  private static final Set<String> DEFAULT_POLICIES = Set.of("default", "root");
+      Set.of("system", "cubbyhole", "identity", "token", "agent_registry");
+  private static final Set<String> DEFAULT_POLICIES = Set.of("default", "default-ceiling", "root");
   private static final int MAX_SHOWN = 3;
 
   static ClusterContents read(VaultSession cluster) throws VaultException, InterruptedException {

@@ -41,7 +41,8 @@ public record InstalledServer(Path program, ServerVersion version) {
     Optional<InstalledServer> usable =
         all.stream()
             // Vault Enterprise needs a license to start.
-            .filter(server -> !server.version.isEnterprise() && server.version.canRead(snapshot))
+            .filter(
+                server -> !server.version.isEnterprise() && !server.version.isOlderThan(snapshot))
             .min(Comparator.comparing(server -> server.version.openBao() != snapshot.openBao()));
     if (usable.isPresent()) {
       return usable.get();
@@ -99,9 +100,7 @@ public record InstalledServer(Path program, ServerVersion version) {
     return version.lookingAt()
         ? Optional.of(
             new ServerVersion(
-                version.group(1).equals("OpenBao"),
-                Optional.of(Version.parse(version.group(2))),
-                false))
+                version.group(1).equals("OpenBao"), Optional.of(Version.parse(version.group(2)))))
         : Optional.empty();
   }
 }

@@ -5,13 +5,16 @@ import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.stream.ProgressInputStream;
-import vaultsnapshot.vault.VaultClient;
+import vaultsnapshot.vault.Polling;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
 import vaultsnapshot.vault.http.UnclearChangeException;
@@ -25,7 +28,6 @@ public final class Restore {
   /** A part of the error in the seal status if the restored data has another type of seal. */
   private static final String OTHER_SEAL = "barrier seal type";
 
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
 
   /** An election takes up to 15 s. */
@@ -33,8 +35,7 @@ public final class Restore {
 
   private final VaultSession cluster;
   private final TargetCluster target;
-  private final boolean newCluster;
-  private final boolean mayEndSealed;
+  private final Consumer<String> progress;
 
   /** Written to Vault before the restore. When it is gone, the snapshot was applied. */
   private final String mark = UUID.randomUUID().toString();
@@ -42,22 +43,26 @@ public final class Restore {
   /** Volatile, because the HTTP client reads the snapshot on another thread. */
   private volatile Effect effect = Effect.UNCHANGED;
 
-  /** Prepares the restore and changes nothing. */
-  public Restore(VaultSession cluster, RestorePlan plan) {
-    this(cluster, plan.target(), plan.newCluster(), plan.mayEndSealed());
-  }
+  private boolean sealedItself;
 
-  private Restore(
-      VaultSession cluster, TargetCluster target, boolean newCluster, boolean mayEndSealed) {
+  /** The nodes that have read all restored data again since they were sealed. */
+  private final Set<URI> unsealed = new HashSet<>();
+
+  /**
+   * Prepares the restore and changes nothing.
+   *
+   * @param progress receives a message before each long step
+   */
+  public Restore(VaultSession cluster, TargetCluster target, Consumer<String> progress) {
     this.cluster = cluster;
     this.target = target;
-    this.newCluster = newCluster;
-    this.mayEndSealed = mayEndSealed;
+    this.progress = progress;
   }
 
-  /** Prepares the restore of a rewritten snapshot, which {@code target} unseals with its keys. */
-  static Restore ofRewritten(VaultSession cluster, TargetCluster target) {
-    return new Restore(cluster, target, false, true);
+  /** Opens the archive that a restore sends. */
+  @FunctionalInterface
+  public interface Upload {
+    InputStream open() throws IOException, InterruptedException;
   }
 
   /** What a restore did to the cluster's data. */
@@ -87,19 +92,53 @@ public final class Restore {
     return effect;
   }
 
+  /** Returns whether the node sealed itself while it applied the snapshot. */
+  public boolean sealedItself() {
+    return sealedItself;
+  }
+
   /**
-   * Sends the snapshot.
+   * Returns the nodes that need a restart, in the right order. Until then, OpenBao's standbys use
+   * the previous policies and engines. The active node is the last one: the others then use the
+   * restored keys for the traffic between nodes, and can't reach a node with the previous ones.
+   */
+  public List<URI> nodesToRestart() {
+    return target.addresses().size() == 1
+        ? List.of()
+        : target.addresses().stream().filter(node -> !unsealed.contains(node)).toList();
+  }
+
+  /**
+   * Sends the snapshot, and waits until the node has applied it or has sealed itself. Afterwards,
+   * call {@link #unseal} or {@link #requireActiveNode}.
    *
+   * @param force whether the node must also take a snapshot that its seal can't open
    * @throws UnclearChangeException if the node may have restored it without answering
    */
-  public void send(InputStream snapshot, long sizeBytes) throws IOException, InterruptedException {
-    // While the user read the plan, a load balancer may have closed the connection, and the next
-    // one
-    // could lead to a standby.
-    cluster.vault().refreshRaftIndex(cluster.node());
-    if (hasMark()) {
-      cluster.raft().mark(mark);
+  public void apply(Upload snapshot, long sizeBytes, boolean force)
+      throws IOException, InterruptedException {
+    // Without the right keys, a Shamir node can't say whether the mark exists.
+    boolean marked = !(force && target.seal().isShamir());
+    try (InputStream archive = snapshot.open()) {
+      progress.accept("Restoring. Don't interrupt this.");
+      // While the user read the plan, a load balancer may have closed the connection, and the
+      // next one could lead to a standby.
+      cluster.vault().refreshRaftIndex(cluster.node());
+      if (marked) {
+        cluster.raft().mark(mark);
+      }
+      send(archive, sizeBytes, force);
     }
+    progress.accept("The node accepted the snapshot. Waiting until it has applied it.");
+    if (!Polling.until(COMPLETION_TIMEOUT, () -> hasFinished(marked))) {
+      throw new ExplainedException(
+          "The node accepted the snapshot but didn't apply it within %s minutes. Check the node's log."
+              .formatted(COMPLETION_TIMEOUT.toMinutes()));
+    }
+  }
+
+  private void send(InputStream snapshot, long sizeBytes, boolean force)
+      throws IOException, InterruptedException {
     InputStream tracked =
         new ProgressInputStream(
             snapshot,
@@ -110,7 +149,7 @@ public final class Restore {
               }
             });
     try {
-      cluster.raft().restore(tracked, sizeBytes, newCluster);
+      cluster.raft().restore(tracked, sizeBytes, force);
       effect = Effect.CHANGED;
     } catch (VaultException refused) {
       effect = Effect.UNCHANGED;
@@ -118,91 +157,73 @@ public final class Restore {
     }
   }
 
-  /**
-   * Waits until the node has applied the snapshot.
-   *
-   * @return whether the node is sealed now, because it has other keys than the snapshot
-   * @throws IOException if the cluster still has its old data, or if that is unclear
-   */
-  public boolean awaitCompletion() throws IOException, InterruptedException {
-    Instant deadline = Instant.now().plus(COMPLETION_TIMEOUT);
-    while (Instant.now().isBefore(deadline)) {
-      Thread.sleep(CHECK_INTERVAL);
-      try {
-        VaultSession check = cluster.until(Instant.now().plus(CHECK_TIMEOUT));
-        if (check.vault().system().sealStatus(cluster.node().address()).sealed()) {
-          if (!mayEndSealed) {
-            requireDataOnOtherNode();
-          }
-          return mayEndSealed;
-        }
-        if (hasMark() && !check.raft().isMarked(mark)) {
-          return false;
-        }
-      } catch (VaultException busy) {
-        // The node doesn't answer while it applies the snapshot.
-        if (mayEndSealed && busy.getMessage().contains(OTHER_SEAL)) {
-          return true;
-        }
+  private boolean hasFinished(boolean marked) throws IOException, InterruptedException {
+    boolean replaced =
+        marked && !isSealed(cluster.node().address()) && !check().raft().isMarked(mark);
+    // The node can seal itself while the request for the mark waits.
+    sealedItself = isSealed(cluster.node().address());
+    return sealedItself || replaced;
+  }
+
+  private boolean isSealed(URI node) throws VaultException, InterruptedException {
+    try {
+      return check().vault().system().sealStatus(node).sealed();
+    } catch (VaultException failure) {
+      if (failure.getMessage().contains(OTHER_SEAL)) {
+        return true;
       }
+      throw failure;
     }
-    throw new ExplainedException(
-        "The node accepted the snapshot but didn't apply it within %s minutes. Check the node's log."
-            .formatted(COMPLETION_TIMEOUT.toMinutes()));
+  }
+
+  /** Returns the session for one check. Nodes don't answer while they apply the snapshot. */
+  private VaultSession check() {
+    return cluster.until(Instant.now().plus(CHECK_TIMEOUT));
   }
 
   /**
-   * Unseals the nodes with the cluster's own keys, and checks that they have the restored data.
-   *
-   * @param keys the unseal keys; none if the nodes unseal themselves
-   * @return the nodes that couldn't be unsealed from here
+   * If the nodes have sealed themselves, unseals them with the cluster's own keys, and checks that
+   * they have the restored data.
    */
-  public List<URI> unseal(List<Secret> keys) throws IOException, InterruptedException {
-    List<URI> stillSealed = new ArrayList<>();
+  void unseal(List<byte[]> keys) throws IOException, InterruptedException {
+    if (!sealedItself || !target.seal().isShamir()) {
+      requireActiveNode();
+      return;
+    }
     for (URI address : target.addresses()) {
-      boolean leader = address.equals(target.address());
-      if (!unseal(leader ? cluster.node().address() : address, keys)) {
-        stillSealed.add(address);
+      URI node = address.equals(target.address()) ? cluster.node().address() : address;
+      if (cluster.vault().isTrusted(node)
+          && Polling.until(CHECK_TIMEOUT.multipliedBy(4), () -> unseal(node, keys))) {
+        unsealed.add(address);
       }
     }
-    if (hasNewData(
+    if (!hasNewData(
         "%s couldn't apply the snapshot, and the cluster still has its old data. The node's log says why, for example 'no space left on device'.")) {
-      return stillSealed;
+      throw new ExplainedException(
+          "%s took the snapshot, but no node is active yet. Restart the nodes, and unseal them with the cluster's own keys. If that doesn't help, their logs say why, for example an audit device that can't write its file."
+              .formatted(target.address()));
     }
-    throw new ExplainedException(
-        "%s took the snapshot, but no node is active yet. Unseal these nodes with the cluster's own keys: %s. If that doesn't help, the nodes' logs say why."
-            .formatted(target.address(), stillSealed));
   }
 
-  /** Sends the keys only to trusted hosts. Returns whether the node is unsealed. */
-  private boolean unseal(URI node, List<Secret> keys) throws InterruptedException {
-    Instant deadline = Instant.now().plus(CHECK_TIMEOUT.multipliedBy(4));
-    while (Instant.now().isBefore(deadline)) {
-      try {
-        VaultClient check = cluster.vault().until(Instant.now().plus(CHECK_TIMEOUT));
-        check.requireTrusted(node);
-        if (check.system().sealStatus(node).sealed()) {
-          for (Secret key : keys) {
-            check.system().unseal(node, key);
-          }
-          return true;
-        }
-      } catch (VaultException failure) {
-        // The node doesn't answer while it applies the snapshot.
-        if (!failure.canRetry()) {
-          return false;
-        }
-      }
-      Thread.sleep(CHECK_INTERVAL);
+  /** Returns false if the node hasn't sealed itself yet. */
+  private boolean unseal(URI node, List<byte[]> keys) throws IOException, InterruptedException {
+    if (!isSealed(node)) {
+      return false;
     }
-    return false;
+    for (byte[] key : keys) {
+      cluster.vault().system().unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
+    }
+    return true;
   }
 
   /**
-   * Checks the data after the node has sealed itself unexpectedly. It does so if its disk is full,
-   * and also if it has the restored data but can't open an audit device.
+   * Checks the data if the node has sealed itself unexpectedly. It does so if its disk is full, and
+   * also if it has the restored data but can't open an audit device.
    */
-  private void requireDataOnOtherNode() throws IOException, InterruptedException {
+  public void requireActiveNode() throws IOException, InterruptedException {
+    if (!sealedItself) {
+      return;
+    }
     effect = Effect.UNCLEAR;
     if (target.addresses().size() > 1
         && hasNewData(
@@ -221,26 +242,16 @@ public final class Restore {
    *     node that took the snapshot and of the active one
    */
   private boolean hasNewData(String oldData) throws IOException, InterruptedException {
-    Instant deadline = Instant.now().plus(ELECTION_TIMEOUT);
-    while (Instant.now().isBefore(deadline)) {
-      try {
-        VaultSession check = cluster.until(Instant.now().plus(CHECK_TIMEOUT));
-        ActiveNode active = check.vault().findActiveNode(target.addresses());
-        if (check.at(active).raft().isMarked(mark)) {
-          effect = Effect.UNCHANGED;
-          throw new ExplainedException(oldData.formatted(target.address(), active.address()));
-        }
-        effect = Effect.CHANGED;
-        return true;
-      } catch (VaultException election) {
-        Thread.sleep(CHECK_INTERVAL);
-      }
-    }
-    return false;
-  }
-
-  /** Without the right keys, a Shamir node can't say whether the mark exists. */
-  private boolean hasMark() {
-    return !(newCluster && target.seal().isShamir());
+    return Polling.until(
+        ELECTION_TIMEOUT,
+        () -> {
+          ActiveNode active = check().vault().findActiveNode(target.addresses());
+          if (check().at(active).raft().isMarked(mark)) {
+            effect = Effect.UNCHANGED;
+            throw new ExplainedException(oldData.formatted(target.address(), active.address()));
+          }
+          effect = Effect.CHANGED;
+          return true;
+        });
   }
 }

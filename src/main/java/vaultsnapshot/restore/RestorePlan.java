@@ -41,13 +41,16 @@ public record RestorePlan(
   }
 
   /**
-   * Returns whether {@code answer} proves that the user means the target. The cluster's name only
-   * proves it if no other cluster can be meant, because it names a folder in the bucket.
+   * Returns whether {@code CLUSTER_NAME} proves that the user means the target. It names a folder
+   * in the bucket, so it only does if no other cluster can be meant.
    */
-  public boolean isConfirmedBy(String answer, Optional<String> clusterName) {
-    return target.hostNames().stream().anyMatch(answer::equalsIgnoreCase)
-        || (Optional.of(answer).equals(clusterName)
-            && (source() == Source.TARGET || target.contents().isEmpty()));
+  public boolean acceptsClusterName() {
+    return source() == Source.TARGET || target.contents().isEmpty();
+  }
+
+  /** Returns whether the snapshot comes from Vault and the target runs OpenBao, or the reverse. */
+  public boolean changesProduct() {
+    return target.openBao() != origin.isOpenBao();
   }
 
   /** Returns whether the target will need another external key than now to start. */
@@ -56,16 +59,16 @@ public record RestorePlan(
   }
 
   /**
-   * Returns whether the snapshot must be rewritten, because the target has other unseal keys or
-   * another seal.
+   * Returns whether the snapshot must be rewritten, because the target has other unseal keys,
+   * another seal or the other product.
    */
   public boolean needsRewriting() {
-    return !newCluster && !target.seal().opens(origin.seal());
+    return !newCluster && (changesProduct() || !target.seal().opens(origin.seal()));
   }
 
   /** Returns whether the node can seal itself because it can't read the snapshot's keys. */
   boolean mayEndSealed() {
-    return needsRewriting() || (newCluster && (target.seal().isShamir() || changesKey()));
+    return newCluster && (target.seal().isShamir() || changesKey());
   }
 
   /**
@@ -77,6 +80,15 @@ public record RestorePlan(
     if (newCluster && source() != Source.OTHER_CLUSTER) {
       throw target.notNew(
           "isn't new: the snapshot was taken from this cluster. Leave out --new-cluster");
+    }
+    if (newCluster && changesProduct() && !target.openBao()) {
+      throw target.notNew(
+          "runs Vault, which would start without OpenBao's engines. Use --move instead of --new-cluster, so that the command converts the data");
+    }
+    if (!newCluster && changesProduct() && !target.plugins().isKnown()) {
+      throw new ExplainedException(
+          "Vault and OpenBao have different plugins, and your token may not list those of this cluster. The cluster was not changed. Add this to the token's policy: "
+              + PluginCatalog.POLICY);
     }
   }
 }

@@ -39,19 +39,24 @@ public record TargetCluster(
     Set<String> raftAddresses,
     List<String> hostNames,
     ClusterContents contents,
-    Seal seal) {
+    Seal seal,
+    boolean openBao,
+    PluginCatalog plugins) {
   /** Reads what a restore would replace. */
   public static TargetCluster read(VaultSession cluster) throws IOException, InterruptedException {
     ActiveNode node = cluster.node();
     List<RaftPeer> peers = cluster.raft().peers();
     List<URI> addresses = addresses(cluster, peers);
+    SnapshotOrigin origin = readOrigin(cluster);
     return new TargetCluster(
         node,
         addresses,
         peers.stream().map(RaftPeer::address).collect(Collectors.toSet()),
         hostNames(cluster, addresses),
         ClusterContents.read(cluster),
-        readSeal(cluster));
+        origin.seal(),
+        origin.isOpenBao(),
+        new PluginCatalog(cluster));
   }
 
   /**
@@ -91,26 +96,11 @@ public record TargetCluster(
   /**
    * Reads the seal from the beginning of a new snapshot, because Vault's API doesn't show its key.
    */
-  private static Seal readSeal(VaultSession cluster) throws IOException, InterruptedException {
+  private static SnapshotOrigin readOrigin(VaultSession cluster)
+      throws IOException, InterruptedException {
     try (SnapshotDownload snapshot = cluster.download()) {
-      return SnapshotOrigin.readSeal(snapshot.body());
+      return SnapshotOrigin.readBeginning(snapshot.body());
     }
-  }
-
-  /**
-   * Returns the names of the secrets engines and login methods that the cluster supports, or
-   * nothing if the token may not list them.
-   */
-  public static Optional<Set<String>> plugins(VaultSession cluster)
-      throws VaultException, InterruptedException {
-    return cluster
-        .read(VaultOperation.PLUGINS)
-        .map(catalog ->
-            Stream.of("secret", "auth")
-                .map(catalog::getAsJsonArray)
-                .flatMap(names -> names.asList().stream())
-                .map(JsonElement::getAsString)
-                .collect(Collectors.toSet()));
   }
 
   private static List<String> hostNames(VaultSession cluster, List<URI> addresses) {

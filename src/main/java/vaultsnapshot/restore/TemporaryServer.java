@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -20,16 +19,15 @@ import vaultsnapshot.config.ProxySettings;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.RewrittenArchive;
-import vaultsnapshot.contents.SealKeyUnwrapper;
+import vaultsnapshot.contents.RewriteReport;
 import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotRewriter;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.vault.Polling;
 import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.SystemApi.InitialKeys;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
-import vaultsnapshot.vault.http.VaultException;
 
 /**
  * A server on this machine that contains a snapshot and contacts no other system. Closing it ends
@@ -37,7 +35,6 @@ import vaultsnapshot.vault.http.VaultException;
  */
 public final class TemporaryServer implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   /** While OpenBao 2.7 loads a snapshot, it needs 3.2 times the snapshot's size. */
   private static final double DISK_SPACE_FACTOR = 3.5;
@@ -69,11 +66,11 @@ public final class TemporaryServer implements AutoCloseable {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
     Path ownFolder = folder.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
-    ServerProcess process =
-        ServerProcess.start(
-            server.program(),
-            ownFolder,
-            configuration(ownFolder, ports, server.version().openBao()));
+    // Other users can see the folder's name, but can't read the configuration.
+    String name = UUID.randomUUID().toString();
+    JsonObject configuration = configuration(ownFolder, ports, server.version().openBao());
+    configuration.addProperty("cluster_name", name);
+    ServerProcess process = ServerProcess.start(server.program(), ownFolder, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
     VaultClient vault =
         new VaultClient(
@@ -86,10 +83,16 @@ public final class TemporaryServer implements AutoCloseable {
                 Optional.empty()),
             deadline);
     try {
-      await(process, deadline, () -> vault.system().sealStatus(address));
+      await(process, () -> vault.system().sealStatus(address).sealed());
       InitialKeys keys = vault.system().initialize(address);
       vault.system().unseal(address, keys.unsealKey());
-      await(process, deadline, vault::findActiveNode);
+      await(process, () -> vault.findActiveNode().address().equals(address));
+      // Another user's program can take the port before the server does.
+      if (!vault.system().sealStatus(address).clusterName().equals(name)) {
+        throw new ExplainedException(
+            "Another server answers at %s, so the snapshot wasn't sent. Run the command again."
+                .formatted(address));
+      }
       return new TemporaryServer(
           folder,
           address,
@@ -143,51 +146,31 @@ public final class TemporaryServer implements AutoCloseable {
     return json;
   }
 
-  /** A request that fails until the server is ready. */
-  @FunctionalInterface
-  private interface Check {
-    Object run() throws VaultException, InterruptedException;
-  }
-
-  private static void await(ServerProcess process, Instant deadline, Check check)
+  private static void await(ServerProcess process, Polling.Condition ready)
       throws IOException, InterruptedException {
-    while (true) {
-      try {
-        check.run();
-        return;
-      } catch (VaultException notReady) {
-        process.requireRunning();
-        if (!Instant.now().isBefore(deadline)) {
-          throw new ExplainedException(
-              "The temporary server isn't ready after %d s: %s. Its last messages:\n%s"
-                  .formatted(START_TIMEOUT.toSeconds(), notReady.getMessage(), process.endOfLog()));
-        }
-        Thread.sleep(CHECK_INTERVAL);
-      }
+    Polling.Condition runningAndReady =
+        () -> {
+          process.requireRunning();
+          return ready.holds();
+        };
+    if (!Polling.until(START_TIMEOUT, runningAndReady)) {
+      throw new ExplainedException(
+          "The temporary server isn't ready after %d s. Its last messages:\n%s"
+              .formatted(START_TIMEOUT.toSeconds(), process.endOfLog()));
     }
   }
 
-  /**
-   * Loads a snapshot, without what needs other systems.
-   *
-   * @param onSent runs when the server has the snapshot. Then it still needs some time
-   */
-  public void load(OpenSnapshot snapshot, Runnable onSent, Instant deadline)
+  /** Loads a snapshot, without what needs other systems, and returns what that is. */
+  public RewriteReport load(OpenSnapshot snapshot, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.until(deadline);
     try (OpenSnapshot own = openOwn(cluster)) {
-      RewrittenArchive rewritten =
-          SnapshotRewriter.isolated(snapshot, own, keys.rootToken().value()).archive();
-      long sizeBytes = rewritten.sizeBytes();
-      requireSpace(sizeBytes);
-      Restore restore = Restore.ofRewritten(cluster, TargetCluster.read(cluster));
+      RewrittenRestore rewritten =
+          RewrittenRestore.prepare(snapshot, own, SnapshotRewriter.Purpose.ISOLATED, _ -> true);
+      requireSpace(rewritten.sizeBytes());
       try {
-        try (InputStream archive = rewritten.open()) {
-          restore.send(archive, sizeBytes);
-        }
-        onSent.run();
-        restore.awaitCompletion();
-        restore.unseal(List.of(keys.unsealKey()));
+        rewritten.run(new Restore(cluster, TargetCluster.read(cluster), _ -> {}));
+        return rewritten.report();
       } catch (ExplainedException failure) {
         process.requireRunning();
         // The failure's own message says what to do with a cluster.
@@ -215,8 +198,7 @@ public final class TemporaryServer implements AutoCloseable {
       empty = download.body().readAllBytes();
     }
     byte[] key = Base64.getDecoder().decode(keys.unsealKey().value());
-    return new SealedSnapshot(() -> new ByteArrayInputStream(empty))
-        .unseal(SealKeyUnwrapper.of(key));
+    return new SealedSnapshot(() -> new ByteArrayInputStream(empty)).unseal(List.of(key));
   }
 
   /** Returns the address for clients on this machine. */

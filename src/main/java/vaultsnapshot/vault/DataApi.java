@@ -56,6 +56,17 @@ public final class DataApi {
     return read(request(VaultOperation.READ_SECRET, path, ""));
   }
 
+  /**
+   * Returns whether the server is OpenBao. It begins with version 2, and has no Enterprise edition.
+   */
+  public boolean isOpenBao() throws VaultException, InterruptedException {
+    VaultRequest request =
+        VaultRequest.of(
+            VaultOperation.HEALTH, "/v1/sys/health?standbyok=true", settings.stallTimeout());
+    JsonObject health = requireSuccess(send(request), request).json().orElseGet(JsonObject::new);
+    return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
+  }
+
   /** Returns the names at a path that can be listed. */
   public List<String> list(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, "?list=true"))

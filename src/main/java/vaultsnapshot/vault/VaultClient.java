@@ -124,13 +124,9 @@ public final class VaultClient implements AutoCloseable {
     return node.withIndexAtLeast(leadership.appliedIndex());
   }
 
-  /**
-   * Checks whether {@code node} may receive secrets.
-   *
-   * @throws VaultException if it isn't a trusted host
-   */
-  public void requireTrusted(URI node) throws VaultException {
-    trustedHosts.checkLeader(node + ": ", node, node.toString());
+  /** Returns whether {@code node} may receive secrets. */
+  public boolean isTrusted(URI node) {
+    return trustedHosts.contains(node);
   }
 
   /** Returns whether the server's program includes the web page at {@code /ui}. */

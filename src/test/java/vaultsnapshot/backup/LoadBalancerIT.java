@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -19,17 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
-import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.fakes.FaultProxy;
 import vaultsnapshot.fakes.RefusingPort;
 import vaultsnapshot.local.BaoSetup;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.Relay;
 import vaultsnapshot.restore.Restore;
-import vaultsnapshot.restore.RestorePlan;
 import vaultsnapshot.restore.TargetCluster;
 import vaultsnapshot.vault.TestVaultClient;
 import vaultsnapshot.vault.VaultClient;
@@ -91,20 +87,12 @@ final class LoadBalancerIT {
           vault.login(
               vault.findActiveNode(), new Login.Token(new Secret(cluster.keys().rootToken())));
       TargetCluster target = TargetCluster.read(session);
-      SnapshotOrigin origin = new SnapshotOrigin();
-      RestorePlan plan =
-          new RestorePlan(
-              target,
-              Optional.empty(),
-              ArchiveVerifier.verify(new ByteArrayInputStream(snapshot)).meta(),
-              origin,
-              false);
       for (int i = 0; i < 3; i++) {
         balancer.drop();
         Thread.sleep(Duration.ofSeconds(1));
-        Restore restore = new Restore(session, plan);
-        restore.send(new ByteArrayInputStream(snapshot), snapshot.length);
-        assertThat(restore.awaitCompletion()).isFalse();
+        Restore restore = new Restore(session, target, _ -> {});
+        restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false);
+        assertThat(restore.sealedItself()).isFalse();
       }
     }
   }

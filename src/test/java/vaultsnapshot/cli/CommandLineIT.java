@@ -137,7 +137,9 @@ final class CommandLineIT {
     assertThat(unconfirmed.out()).contains(key, "complete and undamaged", openBao.vaultAddress());
     assertThat(unconfirmed.err()).contains("--confirm 127.0.0.1", "was not changed");
     assertThat(cli.run("restore", "newest", "--confirm", "other").err())
-        .contains("got 'other', expected '127.0.0.1'");
+        .contains("expected '127.0.0.1'")
+        .as("the answer can be an unseal key")
+        .doesNotContain("other");
     assertThat(cli.run("restore", "newest", "--confirm", "prod", "--new-cluster").err())
         .contains("isn't new");
     assertThat(mounts()).contains("after-the-snapshot/");

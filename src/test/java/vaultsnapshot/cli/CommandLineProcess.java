@@ -3,6 +3,7 @@ package vaultsnapshot.cli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import vaultsnapshot.local.BaoApi;
 import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCa;
@@ -113,6 +116,18 @@ public final class CommandLineProcess {
               throw new UncheckedIOException(failure);
             }
           });
+    }
+
+    /** Waits until {@code open} has loaded the snapshot, and returns the server's API. */
+    BaoApi awaitTemporaryServer() throws IOException {
+      awaitOutput("Press Ctrl-C");
+      var variables =
+          Pattern.compile("export VAULT_ADDR=(\\S+) VAULT_TOKEN=(\\S+)")
+              .matcher(Files.readString(out))
+              .results()
+              .findFirst()
+              .orElseThrow();
+      return BaoApi.withoutTls(URI.create(variables.group(1))).withToken(variables.group(2));
     }
 
     Result await() {

@@ -7,7 +7,6 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,12 +72,7 @@ final class OpenIT {
     opened =
         cli(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "production"))
             .start(original.keys().unsealKeys(), "open", "newest");
-    opened.awaitOutput("Press Ctrl-C");
-    Matcher variables =
-        Pattern.compile("export VAULT_ADDR=(\\S+) VAULT_TOKEN=(\\S+)")
-            .matcher(Files.readString(opened.out()));
-    assertThat(variables.find()).isTrue();
-    admin = BaoApi.withoutTls(URI.create(variables.group(1))).withToken(variables.group(2));
+    admin = opened.awaitTemporaryServer();
   }
 
   private static void writeVersions(BaoApi api) {
@@ -167,7 +159,9 @@ final class OpenIT {
   @Test
   void serverContactsNoOtherSystem() throws IOException {
     assertThat(Files.readString(opened.err()))
-        .contains("Left out: rabbitmq/ (rabbitmq), auth/jwt/ (jwt), ")
+        .contains(
+            "Could contact other systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
+            "also with those that were deleted since")
         .contains("production, 2026-12-17 06:00 UTC, is open.");
     assertThat(admin.list("sys/leases/lookup/")).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);
@@ -203,6 +197,30 @@ final class OpenIT {
               "BAO_ADDR=http://127.0.0.1:\\d+\nBAO_TOKEN=\\S+\nVAULT_ADDR=http://127.0.0.1:\\d+\nVAULT_TOKEN=\\S+\nauto-unsealed")
           .doesNotContain(OWN_TOKEN);
     }
+  }
+
+  /** This server has the right port but not the configured name, like that of another user. */
+  @Test
+  void anotherServerGetsNoSnapshot(@TempDir Path programs) throws IOException {
+    String script =
+        """
+        #!/bin/sh
+        [ "$1" = server ] && sed -i 's/"cluster_name":"/&another/' "${2#-config=}"
+        exec '%s' "$@"
+        """
+            .formatted(InstalledTools.openBao());
+    assertThat(Files.writeString(programs.resolve("bao"), script).toFile().setExecutable(true))
+        .isTrue();
+    Result refused =
+        new CommandLineProcess(programs, Map.of("PATH", programs + ":" + System.getenv("PATH")))
+            .answer(
+                OpenableSnapshots.shares(),
+                "open",
+                OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString(),
+                "--",
+                "true");
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("Another server answers", "the snapshot wasn't sent");
   }
 
   @Test

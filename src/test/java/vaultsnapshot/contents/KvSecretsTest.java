@@ -174,7 +174,8 @@ final class KvSecretsTest {
           .containsKey("not decrypted, in namespaces with their own keys")
           .hasEntrySatisfying("decrypted", count -> assertThat(count).isGreaterThan(100));
       // Restoring it also reads the engines of the namespaces.
-      new SnapshotRewriter(snapshot, OpenableSnapshots.openBao(), "no root token", true, _ -> true);
+      new SnapshotRewriter(
+          snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> true);
     }
   }
 

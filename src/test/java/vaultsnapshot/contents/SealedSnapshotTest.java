@@ -58,10 +58,13 @@ final class SealedSnapshotTest {
     OpenSnapshot old = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.of(shamirKey()));
     OpenSnapshot target = OpenableSnapshots.openBao();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(old, target, "not a root token", false, _ -> true).archive().writeTo(out);
+    new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+        .archive()
+        .writeTo(out);
     SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKey().clone());
     assertThat(sealed(out.toByteArray()).unseal(targetKey).mounts()).isEqualTo(old.mounts());
-    assertThatThrownBy(() -> new SnapshotRewriter(target, old, "", false, _ -> true))
+    assertThatThrownBy(
+            () -> new SnapshotRewriter(target, old, SnapshotRewriter.Purpose.MOVE, _ -> true))
         .hasMessageContaining("vault operator rekey");
   }
 }

@@ -17,28 +17,12 @@ final class ServerVersionTest {
 
   @Test
   void newerServerOfTheSameProductIsRefused() throws Exception {
-    ServerVersion old = new ServerVersion(true, Optional.of(Version.parse("2.6.10")), false);
+    ServerVersion old = new ServerVersion(true, Optional.of(Version.parse("2.6.10")));
     assertThatThrownBy(() -> old.requireReadable(OpenableSnapshots.openBao()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("from OpenBao 2.7.2, and the cluster runs OpenBao 2.6.10");
-    new ServerVersion(true, Optional.of(Version.parse("2.7.10")), false)
+    new ServerVersion(true, Optional.of(Version.parse("2.7.10")))
         .requireReadable(OpenableSnapshots.openBao());
     old.requireReadable(OpenableSnapshots.vault());
-  }
-
-  @Test
-  void vaultCannotReadNamespaces() throws Exception {
-    String key =
-        OpenableSnapshots.json("namespaces-shares.json")
-            .getAsJsonArray("keys")
-            .get(0)
-            .getAsString();
-    OpenSnapshot namespaces =
-        OpenableSnapshots.sealed(OpenableSnapshots.read("namespaces.snap"))
-            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.combine(key)));
-    assertThatThrownBy(
-            () -> ServerVersion.of(OpenableSnapshots.vault()).requireReadable(namespaces))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining("namespaces of OpenBao");
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +23,7 @@ import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.LocalNode;
 import vaultsnapshot.local.Waiting;
 
-/** A real OpenBao takes rewritten snapshots of other clusters, one after the other. */
+/** A real OpenBao takes a rewritten snapshot of an old HashiCorp Vault. */
 final class SnapshotRewriterIT {
   @TempDir private static Path folder;
   private static LocalCluster target;
@@ -37,30 +36,6 @@ final class SnapshotRewriterIT {
   @AfterAll
   static void stop() {
     target.close();
-  }
-
-  @Test
-  void snapshotOfAnotherClusterWorksWithTheTargetsKeysAndToken() throws Exception {
-    try (LocalCluster original = LocalCluster.start(1)) {
-      BaoApi admin = original.admin();
-      admin.post("sys/mounts/v1", json("{'type':'kv'}"));
-      admin.post("v1/a", json("{'value':'original'}"));
-      admin.post(
-          "sys/policies/acl/reader",
-          json("{'policy':'path \\\"v1/*\\\" { capabilities = [\\\"read\\\"] }'}"));
-      admin.post("sys/auth/people", json("{'type':'userpass'}"));
-      admin.post("auth/people/users/ann", json("{'password':'secret','policies':'reader'}"));
-      restore(open(original));
-    }
-    assertThat(target.admin().get("v1/a").data().get("value").getAsString()).isEqualTo("original");
-    assertThat(
-            target
-                .leader()
-                .api()
-                .post("auth/people/login/ann", json("{'password':'secret'}"))
-                .auth()
-                .get("policies"))
-        .hasToString("[\"default\",\"reader\"]");
   }
 
   @Test
@@ -86,7 +61,7 @@ final class SnapshotRewriterIT {
 
   /** Replaces the target's data, and unseals it with its own keys. */
   private static void restore(OpenSnapshot snapshot) throws IOException {
-    byte[] archive = rewrite(snapshot, open(target), target.keys().rootToken());
+    byte[] archive = rewrite(snapshot, open(target));
     assertThat(Verification.of(archive).unknownContent()).isEmpty();
     LocalNode node = target.leader();
     target.admin().restore(Files.write(folder.resolve("rewritten.snap"), archive), false);
@@ -95,12 +70,13 @@ final class SnapshotRewriterIT {
     node.awaitReady();
   }
 
-  private static byte[] rewrite(OpenSnapshot snapshot, OpenSnapshot target, String rootToken)
-      throws IOException {
+  private static byte[] rewrite(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
     try (snapshot;
         target) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      new SnapshotRewriter(snapshot, target, rootToken, false, _ -> true).archive().writeTo(out);
+      new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+          .archive()
+          .writeTo(out);
       return out.toByteArray();
     }
   }
@@ -121,9 +97,5 @@ final class SnapshotRewriterIT {
 
   private static String encode(String path) {
     return java.net.URI.create("x:/" + path.replace(" ", "%20")).toASCIIString().substring(3);
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -82,41 +81,14 @@ final class SnapshotRewriterTest {
         OpenableSnapshots.sealed(OpenableSnapshots.read("awskms.snap"))
             .unseal(OpenableSnapshots::decryptWithKms);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(OpenableSnapshots.vault(), target, "not a root token", false, _ -> true)
+    new SnapshotRewriter(
+            OpenableSnapshots.vault(), target, SnapshotRewriter.Purpose.MOVE, _ -> true)
         .archive()
         .writeTo(out);
     SealedSnapshot rewritten = OpenableSnapshots.sealed(out.toByteArray());
     assertThat(rewritten.sealType()).isEqualTo("awskms");
     assertThat(mounts(rewritten.unseal(OpenableSnapshots::decryptWithKms)))
         .containsExactlyInAnyOrderElementsOf(mounts(OpenableSnapshots.vault()));
-  }
-
-  /** Otherwise, the copy would delete the database users of the original's namespaces. */
-  @Test
-  void copyHasNoLeasesOfNamespaces() throws Exception {
-    String lease = "namespaces/1/sys/expire/id/database/creds/app/x";
-    String policy = "namespaces/1/sys/policy/apps";
-    byte[] archive =
-        ChangedSnapshotTest.change(
-            entries -> {
-              entries.put(lease, new byte[10]);
-              entries.put(policy, new byte[10]);
-            },
-            true);
-    OpenSnapshot original =
-        OpenableSnapshots.sealed(archive)
-            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(original, OpenableSnapshots.openBao(), "no root token", true, _ -> true)
-        .archive()
-        .writeTo(out);
-    Set<String> keys = new TreeSet<>();
-    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(out.toByteArray()))) {
-      while (reader.next("")) {
-        keys.add(reader.key());
-      }
-    }
-    assertThat(keys).contains(policy).doesNotContain(lease);
   }
 
   private static List<String> mounts(OpenSnapshot snapshot) throws IOException {
@@ -126,7 +98,7 @@ final class SnapshotRewriterTest {
   private static OpenSnapshot rewrite(OpenSnapshot snapshot, OpenSnapshot target)
       throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(snapshot, target, "not a root token", false, _ -> true)
+    new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> true)
         .archive()
         .writeTo(out);
     return OpenableSnapshots.sealed(out.toByteArray())

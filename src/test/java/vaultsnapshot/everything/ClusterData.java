@@ -22,7 +22,32 @@ import vaultsnapshot.local.BaoApi;
 final class ClusterData {
   /** These change without a request, or describe the server and not the data. */
   private static final Set<String> CHANGING =
-      Set.of("ttl", "last_login_time", "running_plugin_version", "deprecation_status");
+      Set.of(
+          "ttl",
+          "last_login_time",
+          "running_plugin_version",
+          "deprecation_status",
+          "modify_index",
+          "restore_info",
+          "modified");
+
+  /** Only one product shows these. The tests leave them at their defaults. */
+  private static final Set<String> OF_ONE_PRODUCT =
+      Set.of(
+          "created_by",
+          "deleted_by",
+          "last_updated_by",
+          "current_metadata_version",
+          "max_crl_entries",
+          "not_after_bound",
+          "not_before_bound",
+          "serial_number_source",
+          "group_by",
+          "authorization_code",
+          "verify_connection",
+          "ocsp_max_retries",
+          "status",
+          "callback_mode");
 
   private final BaoApi admin;
   private final String namespace;
@@ -95,6 +120,13 @@ final class ClusterData {
     checks.add(() -> check(path, api -> show(api, namespace + path)));
   }
 
+  /**
+   * Another cluster must show the same value in one field. Its other fields depend on the product.
+   */
+  void showsField(String path, String field) {
+    returns(path, api -> api.get(namespace + path).data().get(field).toString());
+  }
+
   private static String show(BaoApi api, String path) {
     BaoAnswer answer = api.call("GET", path, Optional.empty());
     // Deleted versions of secrets have the status 404, but also data.
@@ -122,7 +154,13 @@ final class ClusterData {
   }
 
   private Check check(String path, Function<BaoApi, String> answer) {
-    return new Check(namespace + path, answer.apply(admin), answer);
+    return new Check(dataPath(path), answer.apply(admin), answer);
+  }
+
+  /** The settings of a mount belong to the mount. */
+  private String dataPath(String path) {
+    return namespace
+        + path.replaceFirst("^sys/(mounts/|(?=auth/))", "").replace("static-creds", "static-roles");
   }
 
   /** Returns all checks with what this cluster answers now. */
@@ -151,7 +189,7 @@ final class ClusterData {
       case JsonObject object -> {
         JsonObject sorted = new JsonObject();
         for (Map.Entry<String, JsonElement> entry : new TreeMap<>(object.asMap()).entrySet()) {
-          if (!CHANGING.contains(entry.getKey())) {
+          if (!CHANGING.contains(entry.getKey()) && !OF_ONE_PRODUCT.contains(entry.getKey())) {
             normalized(entry.getValue()).ifPresent(inner -> sorted.add(entry.getKey(), inner));
           }
         }

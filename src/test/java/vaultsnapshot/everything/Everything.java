@@ -28,6 +28,7 @@ public final class Everything {
     LoginMethods.create(data);
     Identities.create(data);
     SystemSettings.create(data);
+    ProductFeatures.create(data);
     if (!data.isVault()) {
       admin.post("sys/namespaces/team");
       admin.post("team/sys/namespaces/child");

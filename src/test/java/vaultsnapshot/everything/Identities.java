@@ -36,7 +36,7 @@ final class Identities {
     data.send(
         "identity/group-alias",
         "{'name':'admins','canonical_id':'%s','mount_accessor':'%s'}"
-            .formatted(external, data.accessor("jwt")));
+            .formatted(external, data.accessor("userpass")));
   }
 
   private void oidc() {
@@ -48,8 +48,10 @@ final class Identities {
     data.write(
         "identity/oidc/client/web",
         "{'key':'app','assignments':['all'],'redirect_uris':['https://web.example.com']}");
-    data.write("identity/oidc/provider/main", "{'allowed_client_ids':['*']}");
-    data.shows("identity/oidc/.well-known/keys");
+    data.write(
+        "identity/oidc/provider/main",
+        "{'issuer':'https://vault.example.com','allowed_client_ids':['*']}");
+    data.shows("identity/oidc/provider/main/.well-known/keys");
   }
 
   private void loginMfa() {

@@ -107,7 +107,7 @@ final class LoginMethods {
     String body = settings.replace("{", "{'policies':['default'],");
     String token = data.send(path, body).auth().get("client_token").getAsString();
     data.works(
-        "auth/token/" + name,
+        "auth/token/create/" + name,
         api -> api.withToken(token).get(data.namespace() + "auth/token/lookup-self").isSuccess());
   }
 }

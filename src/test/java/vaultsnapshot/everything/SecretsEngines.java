@@ -155,8 +155,9 @@ final class SecretsEngines {
   private void ssh() {
     mount("ssh", "ssh");
     data.send("ssh/config/ca", "{'generate_signing_key':true,'key_type':'ed25519'}");
-    data.shows("ssh/config/ca");
-    data.write(
+    data.showsField("ssh/config/ca", "public_key");
+    data.showsField("ssh/roles/user", "allowed_users");
+    data.send(
         "ssh/roles/user",
         "{'key_type':'ca','allow_user_certificates':true,'allowed_users':'*','ttl':'1h'}");
     // An Ed25519 key with 32 zero bytes.

@@ -5,7 +5,8 @@ final class SystemSettings {
   private SystemSettings() {}
 
   static void create(ClusterData data) {
-    data.write("sys/policies/acl/reader", "{'policy':'path \"kv1/*\" { capabilities = [] }'}");
+    data.showsField("sys/policies/acl/reader", "policy");
+    data.send("sys/policies/acl/reader", "{'policy':'path \"kv1/*\" { capabilities = [] }'}");
     data.write(
         "sys/policies/password/long",
         "{'policy':'length = 30\nrule \"charset\" { charset = \"abc\" }'}");
@@ -16,7 +17,8 @@ final class SystemSettings {
     data.write("sys/rotate/config", "{'max_operations':2000000000}");
     if (data.isVault()) {
       data.send("sys/audit/file", "{'type':'file','options':{'file_path':'discard'}}");
-      data.shows("sys/audit");
     }
+    // OpenBao has the device if its configuration file does.
+    data.returns("sys/audit/file", api -> "" + api.get("sys/audit").data().has("file/"));
   }
 }

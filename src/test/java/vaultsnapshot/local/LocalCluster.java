@@ -60,7 +60,7 @@ public final class LocalCluster implements AutoCloseable {
    * Starts a cluster of this product. Without one, the other methods use {@link Product#chosen}.
    */
   public static LocalCluster start(Product product, int count, String... keys) {
-    return start(product.program(), count, _ -> {}, keys);
+    return start(product, count, _ -> {}, keys);
   }
 
   /** Starts a cluster whose nodes all report this address as their own ({@code api_addr}). */
@@ -74,11 +74,13 @@ public final class LocalCluster implements AutoCloseable {
    * @param changes changes the configuration of each node
    */
   public static LocalCluster start(int count, Consumer<JsonObject> changes, String... keys) {
-    return start(Product.chosen().program(), count, changes, keys);
+    return start(Product.chosen(), count, changes, keys);
   }
 
-  private static LocalCluster start(
-      Path program, int count, Consumer<JsonObject> changes, String... keys) {
+  /** Starts a cluster of this product, with changes to the configuration of each node. */
+  public static LocalCluster start(
+      Product product, int count, Consumer<JsonObject> changes, String... keys) {
+    Path program = product.program();
     WorkFolder folder = WorkFolder.temporary("cluster");
     LocalCa ca = new LocalCa();
     List<LocalNode> nodes = new ArrayList<>();

@@ -45,15 +45,6 @@ final class InstalledServerTest {
     assertThat(InstalledServer.find(folder.toString(), newer).program()).isEqualTo(bao);
   }
 
-  @Test
-  void vaultCantOpenNamespaces() throws Exception {
-    install("vault", "Vault v1.15.3, built 2023-11-22T20:59:54Z");
-    ServerVersion namespaces = new ServerVersion(true, OPENBAO.number(), true);
-    assertThatThrownBy(() -> InstalledServer.find(folder.toString(), namespaces))
-        .hasMessageContaining("OpenBao 2.7.2 with namespaces, but")
-        .hasMessageContaining("is Vault 1.15.3. Install OpenBao 2.7.2 or later");
-  }
-
   /** Other programs have these names too. */
   @Test
   void otherProgramsAreIgnored() throws Exception {
@@ -63,7 +54,7 @@ final class InstalledServerTest {
   }
 
   private static ServerVersion version(boolean openBao, String number) {
-    return new ServerVersion(openBao, Optional.of(Version.parse(number)), false);
+    return new ServerVersion(openBao, Optional.of(Version.parse(number)));
   }
 
   private Path install(String name, String output) throws IOException {

@@ -1,0 +1,62 @@
+package vaultsnapshot.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.restore.TargetCluster;
+import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.terminal.StandardInput;
+import vaultsnapshot.text.Printable;
+
+/** Asks for the host name of a cluster before a command replaces its data. */
+final class HostConfirmation {
+  private HostConfirmation() {}
+
+  /**
+   * Returns only if the user has named the cluster.
+   *
+   * @param confirmed the value of {@code --confirm}
+   * @param purpose completes "To ..., type its host name"
+   * @param otherName one more right answer
+   */
+  static void require(
+      CommandContext context,
+      TargetCluster target,
+      Optional<String> confirmed,
+      String purpose,
+      Optional<String> otherName)
+      throws IOException, InterruptedException {
+    String hostName = target.hostNames().getFirst();
+    if (confirmed.isEmpty() && !context.terminal()) {
+      throw refused(
+          "--confirm",
+          "is missing, and there is no terminal to ask you. To %s, add --confirm %s"
+              .formatted(purpose, Printable.shellWord(hostName)));
+    }
+    String answer =
+        confirmed.isPresent()
+            ? confirmed.get()
+            : ask(
+                context,
+                "To %s, type its host name (%s): ".formatted(purpose, hostName),
+                "the host name");
+    if (target.hostNames().stream().noneMatch(answer::equalsIgnoreCase)
+        && !otherName.equals(Optional.of(answer))) {
+      // The answer can be an unseal key, so the message doesn't repeat it.
+      throw refused("Wrong host name", "expected '%s'".formatted(hostName));
+    }
+  }
+
+  static String ask(CommandContext context, String question, String expected)
+      throws IOException, InterruptedException {
+    StandardInput.discardUnread();
+    context.out().print(question);
+    context.out().flush();
+    return StandardInput.readLine(context.in(), expected);
+  }
+
+  static InvalidInputException refused(String subject, String problem) {
+    return new InvalidInputException(subject, List.of(problem + ". The cluster was not changed."));
+  }
+}

@@ -1,0 +1,189 @@
+package vaultsnapshot.contents;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.contents.SnapshotRewriter.Purpose;
+import vaultsnapshot.text.Json;
+
+/**
+ * Decides which data of a snapshot another cluster gets: everything that it can hold and that is
+ * safe for its purpose. The report names all the rest.
+ */
+final class DataFilter {
+  private static final Pattern MOUNT_FOLDER =
+      Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
+
+  private static final String LEASES = "expire/id/";
+  private static final String CONNECTING = "Could contact other systems";
+
+  private final OpenSnapshot snapshot;
+  private final Purpose purpose;
+  private final Predicate<String> hasPlugin;
+  private final ChangedEntries changes;
+  private final RewriteReport report;
+
+  /** The mounts that the target gets, by the folders of their entries. */
+  private final Map<String, KeptMount> kept = new HashMap<>();
+
+  private record KeptMount(String namespace, Mount mount) {}
+
+  DataFilter(
+      OpenSnapshot snapshot,
+      Purpose purpose,
+      Predicate<String> hasPlugin,
+      ChangedEntries changes,
+      RewriteReport report) {
+    this.snapshot = snapshot;
+    this.purpose = purpose;
+    this.hasPlugin = hasPlugin;
+    this.changes = changes;
+    this.report = report;
+  }
+
+  void applyFor(OpenSnapshot target) throws IOException {
+    ServerVersion server = ServerVersion.of(target);
+    boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
+    filterMounts("", "", new MountTables(target).haveVaultsForm(), sameProduct);
+    filterNamespaces(server);
+    filterEntries(
+        sameProduct
+            ? Optional.empty()
+            : Optional.of(new ProductConversion(server, changes, report)));
+    if (purpose == Purpose.ISOLATED) {
+      changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
+      changes.remove("core/plugin-runtime-catalog/");
+    }
+  }
+
+  private void filterNamespaces(ServerVersion server) throws IOException {
+    Set<String> keptFolders = new HashSet<>();
+    for (Map.Entry<String, String> namespace : Namespace.folders(snapshot).entrySet()) {
+      String path = namespace.getKey();
+      if (!server.openBao()) {
+        report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
+      } else if (!Namespace.hasOwnKeys(snapshot, namespace.getValue())) {
+        keptFolders.add(namespace.getValue());
+        filterMounts(path, namespace.getValue(), false, true);
+      } else if (purpose == Purpose.MOVE) {
+        report.addTask("Unseal these namespaces with their own keys", path);
+      } else {
+        // Their leases and static roles can't be found without these keys.
+        report.addLeftOut("Namespaces with their own unseal keys", path);
+      }
+    }
+    if (server.openBao() && purpose == Purpose.MOVE) {
+      return;
+    }
+    // The keys of the entries also show namespaces whose parent can't be decrypted.
+    for (String key : snapshot.entries().keySet()) {
+      String folder = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
+      if (key.contains(Namespace.LIST) && !keptFolders.contains(folder)) {
+        changes.remove(key);
+        changes.remove(folder);
+      }
+    }
+  }
+
+  private void filterMounts(
+      String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
+    MountTables tables = new MountTables(snapshot, folder);
+    for (Mount mount : tables.mounts()) {
+      String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
+      if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
+        kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
+        if (mount.hasUserData() && !mount.isBuiltIn()) {
+          checkPlugin(mount.plugin(), namespace + mount.path());
+        }
+        continue;
+      }
+      changes.remove(folder + mount.folder());
+      changes.remove(folder + "sys/" + LEASES + mount.path());
+      if (mount.hasUserData()) {
+        report.addLeftOut(
+            purpose == Purpose.ISOLATED ? CONNECTING : "This cluster has no plugin for", name);
+      }
+    }
+    tables
+        .keepOnly(mount -> kept.containsKey(folder + mount.folder()), vaultsForm)
+        .forEach(changes::replace);
+  }
+
+  private boolean canRun(Mount mount) {
+    if (purpose == Purpose.ISOLATED) {
+      return mount.isSelfContained();
+    }
+    // A new cluster learns of external plugins from the snapshot.
+    String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin() + "/";
+    return mount.isBuiltIn()
+        || hasPlugin.test(mount.plugin())
+        || snapshot.entries().keySet().stream()
+            .anyMatch(key -> (key + "/").startsWith(registration));
+  }
+
+  private void checkPlugin(String plugin, String path) {
+    if (!hasPlugin.test(plugin)) {
+      report.addTask(
+          "Install the plugin %s on each node, for".formatted(plugin.replaceFirst(".*?/", "")),
+          path);
+    }
+  }
+
+  private void filterEntries(Optional<ProductConversion> conversion) throws IOException {
+    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      while (reader.next("")) {
+        String key = reader.key();
+        Matcher folder = MOUNT_FOLDER.matcher(key);
+        KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
+        if (owner == null) {
+          continue;
+        }
+        MountEntry entry =
+            new MountEntry(
+                owner.mount(),
+                owner.namespace() + owner.mount().path(),
+                folder.group(),
+                key.substring(folder.end()),
+                () -> snapshot.json(key, reader.value()));
+        if (entry.is("database", "config/")) {
+          String plugin = Json.text(entry.json().read(), "plugin_name").orElse("");
+          checkPlugin("database/" + plugin, entry.pathIn("config/"));
+        }
+        if (purpose != Purpose.MOVE) {
+          filterForCopy(owner.namespace(), entry);
+        }
+        if (conversion.isPresent()) {
+          conversion.get().convert(entry);
+        }
+      }
+    }
+  }
+
+  /**
+   * Otherwise, a copy would delete the original's database and cloud users, or change passwords.
+   */
+  private void filterForCopy(String namespace, MountEntry entry) {
+    if (entry.is("system", LEASES)) {
+      changes.remove(entry.folder() + "expire/");
+      // The rest of the path has a folder for each user or role.
+      String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
+      report.addLeftOut("Leases, and tokens that expire", namespace + issuer);
+    } else if (entry.mount().isOwnWork(entry.name())) {
+      changes.remove(entry.key());
+      if (entry.name().startsWith("static-role")) {
+        report.addLeftOut(
+            "Static roles, which would change the original's passwords",
+            entry.mountPath() + "static-roles/");
+      }
+    } else if (purpose == Purpose.ISOLATED && entry.is("system", "login-mfa/")) {
+      changes.remove(entry.key());
+      report.addLeftOut(CONNECTING, namespace + "identity/mfa/");
+    }
+  }
+}

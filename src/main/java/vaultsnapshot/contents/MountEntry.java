@@ -1,0 +1,27 @@
+package vaultsnapshot.contents;
+
+import com.google.gson.JsonObject;
+
+/**
+ * An entry of a secrets engine or login method, or of {@code sys/}.
+ *
+ * @param mountPath the mount's path with its namespace, such as {@code team/transit/}
+ * @param folder the beginning of the keys of all its entries
+ * @param name the rest of this entry's key, such as {@code policy/payments}
+ */
+record MountEntry(
+    Mount mount, String mountPath, String folder, String name, Content<JsonObject> json) {
+  String key() {
+    return folder + name;
+  }
+
+  /** Returns whether the mount has this type, and the entry's name begins with the prefix. */
+  boolean is(String type, String prefix) {
+    return mount.rootType().equals(type) && name.startsWith(prefix);
+  }
+
+  /** Returns the entry's path in the API, whose folders often have other names. */
+  String pathIn(String apiFolder) {
+    return mountPath + apiFolder + name.substring(name.indexOf('/') + 1);
+  }
+}

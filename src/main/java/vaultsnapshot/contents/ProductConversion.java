@@ -1,0 +1,144 @@
+package vaultsnapshot.contents;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.text.Json;
+
+/** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */
+final class ProductConversion {
+  /** Each product writes its own. */
+  private static final List<String> OF_ONE_PRODUCT =
+      List.of("core/root-key", "core/master", "core/versions/");
+
+  /** A server refuses all requests of a token if it doesn't know a word in one of its policies. */
+  private static final Pattern VAULTS_POLICY_WORDS =
+      policyWords("subscribe|recover", "subscribe_event_types");
+
+  private static final Pattern OPENBAOS_POLICY_WORDS =
+      policyWords("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
+
+  private final ServerVersion target;
+  private final ChangedEntries changes;
+  private final RewriteReport report;
+
+  /** The CAs of the SSH engine that is being read. */
+  private final List<JsonObject> sshIssuers = new ArrayList<>();
+
+  /** The names by which the roles of that engine can refer to its default CA. */
+  private List<String> defaultSshIssuer = List.of();
+
+  ProductConversion(ServerVersion target, ChangedEntries changes, RewriteReport report) {
+    this.target = target;
+    this.changes = changes;
+    this.report = report;
+    OF_ONE_PRODUCT.forEach(changes::remove);
+  }
+
+  private static Pattern policyWords(String capabilities, String settings) {
+    return Pattern.compile(
+        "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
+  }
+
+  /** Takes the entries in the order of their keys. */
+  void convert(MountEntry entry) throws IOException {
+    if (entry.is("transit", "policy/")) {
+      convertTransitKey(entry);
+    } else if (entry.is("system", "policy/")) {
+      checkPolicy(entry);
+    } else if (entry.is("ssh", "") && !target.openBao()) {
+      convertSsh(entry);
+    } else if (entry.is("pki", "cel/")
+        || entry.is("jwt", "cel/")
+        || entry.is("oidc", "cel/")
+        || entry.is("system", "workflows/")
+        || entry.is("system", "external-keys/")) {
+      leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
+    }
+  }
+
+  private void convertTransitKey(MountEntry entry) throws IOException {
+    JsonObject key = entry.json().read();
+    int type = key.get("type").getAsInt();
+    if (!TransitBackups.convert(key, target.openBao())) {
+      leaveOut(entry.key(), entry.pathIn("keys/"));
+      changes.remove(entry.folder() + entry.name().replaceFirst("policy/", "archive/"));
+    } else if (key.get("type").getAsInt() != type) {
+      changes.put(entry.key(), key);
+    }
+    if (!target.openBao() && Json.flag(key, "soft_deleted").orElse(false)) {
+      report.addTask(
+          "Vault has no soft deletion, so these keys work again until you delete them",
+          entry.pathIn("keys/"));
+    }
+  }
+
+  private void checkPolicy(MountEntry entry) throws IOException {
+    JsonObject policy = entry.json().read();
+    String path = entry.pathIn("policies/acl/");
+    String rules = Json.text(policy, "Raw").orElse("").replaceAll("(?m)^\\s*(#|//).*", "");
+    Matcher unknown =
+        (target.openBao() ? VAULTS_POLICY_WORDS : OPENBAOS_POLICY_WORDS).matcher(rules);
+    while (unknown.find()) {
+      report.addTask(
+          "Write these policies again without '%s', or %s refuses their tokens"
+              .formatted(unknown.group().replaceAll("\\W", ""), target),
+          path);
+    }
+    // Go stores the year 1 if there is no time.
+    if (!target.openBao() && !Json.text(policy, "Expiration").orElse("0001").startsWith("0001")) {
+      report.addTask("Policies don't expire in Vault, so delete these in time", path);
+    }
+  }
+
+  /**
+   * OpenBao has several CAs in an engine, and Vault has one. OpenBao converts Vault's by itself.
+   */
+  private void convertSsh(MountEntry entry) throws IOException {
+    if (entry.name().startsWith("config/issuer/")) {
+      sshIssuers.add(entry.json().read());
+      changes.remove(entry.key());
+    } else if (entry.name().matches("config/(issuers|migrationLog)")
+        && !changes.isRemoved(entry.key())) {
+      // Both follow the CAs. The first is missing if no CA ever was the default.
+      keepDefaultSshIssuer(entry);
+    } else if (entry.name().startsWith("roles/")) {
+      // In Vault, the role would sign with the wrong CA.
+      String issuer = Json.text(entry.json().read(), "issuer_ref").orElse("");
+      if (!issuer.isEmpty() && !issuer.equals("default") && !defaultSshIssuer.contains(issuer)) {
+        leaveOut(entry.key(), entry.pathIn("roles/"));
+      }
+    }
+  }
+
+  private void keepDefaultSshIssuer(MountEntry settings) throws IOException {
+    String folder = settings.folder() + "config/";
+    Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
+        .forEach(name -> changes.remove(folder + name));
+    String defaultId = Json.text(settings.json().read(), "default").orElse("");
+    for (JsonObject issuer : sshIssuers) {
+      String id = issuer.get("id").getAsString();
+      String name = Json.text(issuer, "name").filter(text -> !text.isEmpty()).orElse(id);
+      if (!id.equals(defaultId)) {
+        leaveOut(folder + "issuer/" + id, settings.mountPath() + "issuer/" + name);
+        continue;
+      }
+      defaultSshIssuer = List.of(id, name);
+      for (String half : List.of("public_key", "private_key")) {
+        JsonObject key = new JsonObject();
+        key.add("key", issuer.get(half));
+        changes.put(folder + "ca_" + half, key);
+      }
+    }
+    sshIssuers.clear();
+  }
+
+  private void leaveOut(String key, String path) {
+    changes.remove(key);
+    report.addLeftOut(target + " can't hold", path);
+  }
+}

@@ -1,0 +1,21 @@
+package vaultsnapshot.restore;
+
+import java.io.IOException;
+import vaultsnapshot.contents.RewriteReport;
+
+/** Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens. */
+public record PlainRestore(RestorePlan plan, Restore.Upload snapshot, long sizeBytes)
+    implements Replacement {
+  @Override
+  public RewriteReport report() {
+    return new RewriteReport();
+  }
+
+  @Override
+  public void run(Restore restore) throws IOException, InterruptedException {
+    restore.apply(snapshot, sizeBytes, plan.newCluster());
+    if (!plan.mayEndSealed()) {
+      restore.requireActiveNode();
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package vaultsnapshot.restore;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Optional;
+import vaultsnapshot.vault.VaultSession;
+import vaultsnapshot.vault.http.VaultException;
+import vaultsnapshot.vault.http.VaultOperation;
+
+/** The plugins of a cluster, built in or registered. */
+public final class PluginCatalog {
+  /** The policy that allows a token to read it. */
+  public static final String POLICY = "path \"sys/plugins/catalog\" { capabilities = [\"read\"] }";
+
+  /** Empty if the token may not read it. */
+  private final Optional<JsonObject> catalog;
+
+  PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
+    catalog = cluster.read(VaultOperation.PLUGINS);
+  }
+
+  public boolean isKnown() {
+    return catalog.isPresent();
+  }
+
+  /** Returns whether it has a plugin such as {@code auth/ldap}. An unknown catalog has all. */
+  public boolean has(String plugin) {
+    String[] kindAndName = plugin.split("/", 2);
+    return catalog.isEmpty()
+        || (catalog.get().get(kindAndName[0]) instanceof JsonArray names
+            && names.contains(new JsonPrimitive(kindAndName[1])));
+  }
+}

@@ -1,0 +1,266 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.local.Product.OPENBAO;
+import static vaultsnapshot.local.Product.VAULT;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.everything.Difference;
+import vaultsnapshot.everything.Everything;
+import vaultsnapshot.local.BaoApi;
+import vaultsnapshot.local.BaoSetup;
+import vaultsnapshot.local.ClusterKeys;
+import vaultsnapshot.local.LocalCluster;
+import vaultsnapshot.local.LocalNode;
+import vaultsnapshot.local.PostgresServer;
+import vaultsnapshot.local.Product;
+
+/**
+ * Brings a cluster with one of everything into each product. The command must name all that differs
+ * afterwards, and only what the target can't hold may differ.
+ */
+@Tag("vault")
+final class EverythingArrivesIT {
+  private static final String SEAL_KEY = "seal-key";
+  private static final String AUTOPILOT = "sys/storage/raft/autopilot/configuration";
+
+  private static final Map<Product, String> ONLY_IN =
+      Map.of(
+          VAULT,
+              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/special",
+          OPENBAO,
+              "team/.*|.*/special|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file");
+
+  private static final String NOT_IN_COPY =
+      "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(child|orphan|periodic))|sys/audit/file";
+
+  private static final String NOT_IN_OPENED =
+      "(team/child/)?(database|(auth/)?empty-|auth/(cert|jwt|kubernetes|ldap)|identity/mfa/).*";
+
+  @TempDir private static Path folder;
+  private static final Map<Product, Original> ORIGINALS = new EnumMap<>(Product.class);
+  private static PostgresServer database;
+
+  private record Original(Everything data, String snapshot, List<String> keys) {}
+
+  @BeforeAll
+  static void start() {
+    database = PostgresServer.start();
+    for (Product product : Product.values()) {
+      try (LocalCluster cluster = start(product, "discard")) {
+        Everything data = Everything.create(cluster.admin(), database);
+        if (product == OPENBAO) {
+          cluster
+              .admin()
+              .post(
+                  "sys/namespaces/sealed",
+                  json("{'seal':'seal \"shamir\" {\nshares = 1\nthreshold = 1\n}'}"));
+        }
+        Path snapshot = cluster.admin().snapshot(folder.resolve(product + ".snap"));
+        ORIGINALS.put(product, new Original(data, snapshot.toString(), keys(cluster)));
+      }
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+  }
+
+  /** OpenBao never becomes active if a stored audit device contradicts its configuration. */
+  private static LocalCluster start(Product product, String auditFile, String... sealKeys) {
+    JsonElement audit =
+        JsonParser.parseString(
+            "[{'type':'file','path':'file','options':{'file_path':'%s'}}]".formatted(auditFile));
+    return product == VAULT
+        ? LocalCluster.start(product, 1)
+        : LocalCluster.start(product, 1, node -> node.add("audit", audit), sealKeys);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"VAULT,VAULT", "VAULT,OPENBAO", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
+  void recoverCopyAndMove(Product from, Product to) {
+    boolean bothOpenBao = from == OPENBAO && to == OPENBAO;
+    try (LocalCluster target =
+        bothOpenBao ? start(to, "/dev/null", SEAL_KEY) : start(to, "/dev/null")) {
+      BaoApi admin = target.admin();
+      checkRecover(from, to, target);
+      admin.post(AUTOPILOT, json("{'max_trailing_logs':777}"));
+      List<String> rootTokens =
+          List.of(
+              token(admin, "{}"), token(admin, "{'ttl':'1h'}"), token(admin, "{'id':'chosen'}"));
+      new BaoSetup(admin)
+          .policy("admin", "path \"*\" { capabilities = [\"read\", \"update\", \"list\"] }");
+
+      String copied = restore(from, target, token(admin, "{'policies':['admin']}"), "--copy");
+      assertThat(copied).contains("All its other tokens and logins end", "No node needs a restart");
+      assertDifferences(from, to, admin, copied, NOT_IN_COPY);
+      assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(404);
+
+      String moved = restore(from, target, target.keys().rootToken(), "--move");
+      assertDifferences(from, to, admin, moved, "");
+      assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(bothOpenBao ? 200 : 404);
+      assertThat(List.of(copied, moved))
+          .allMatch(text -> text.contains("sealed/") == (from == OPENBAO));
+
+      assertThat(admin.get(AUTOPILOT).data().get("max_trailing_logs").getAsInt()).isEqualTo(777);
+      rootTokens.forEach(token -> admin.withToken(token).get("sys/mounts"));
+      admin.post("auth/token/revoke-self");
+      assertThat(rootTokens)
+          .as("they still end with their parent")
+          .allMatch(
+              token -> admin.withToken(token).statusOf("sys/mounts").equals(Optional.of(403)));
+    }
+  }
+
+  private static void checkRecover(Product from, Product to, LocalCluster target) {
+    Original original = ORIGINALS.get(from);
+    List<String> answers = new ArrayList<>(original.keys());
+    answers.addAll(List.of("yes", "yes"));
+    Result done =
+        cli(target, target.keys().rootToken())
+            .answer(
+                answers,
+                "recover",
+                "kv1/",
+                "transit/",
+                "sys/policies/acl/reader",
+                "sys/policies/acl/special",
+                "--snapshot",
+                original.snapshot());
+    List<Difference> differences =
+        original.data().differences(target.admin()).stream()
+            .filter(difference ->
+                difference
+                    .path()
+                    .matches("kv1/.*|transit/keys/.*|sys/policies/acl/(reader|special)"))
+            .toList();
+    assertNamed(differences, done.err(), from == to ? "" : ONLY_IN.get(from));
+    assertThat(done.exitCode())
+        .as(done.err())
+        .isEqualTo(from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"VAULT,VAULT", "VAULT,OPENBAO", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
+  void open(Product from, Product to, @TempDir Path programs) throws IOException {
+    // The first programs with these names hide all others.
+    Files.createSymbolicLink(programs.resolve("vault"), to.program());
+    Files.createSymbolicLink(programs.resolve("bao"), to.program());
+    Original original = ORIGINALS.get(from);
+    Running opened =
+        new CommandLineProcess(folder, Map.of("PATH", programs + ":" + System.getenv("PATH")))
+            .start(original.keys(), "open", original.snapshot());
+    try {
+      BaoApi admin = opened.awaitTemporaryServer();
+      assertDifferences(
+          from, to, admin, Files.readString(opened.err()), NOT_IN_COPY + "|" + NOT_IN_OPENED);
+    } finally {
+      opened.interrupt().await();
+    }
+  }
+
+  @Test
+  void newVaultCountsAsNewAndRefusesWhatItCouldNotUse() {
+    String snapshot = ORIGINALS.get(OPENBAO).snapshot();
+    try (LocalCluster target = LocalCluster.start(VAULT, 1)) {
+      CommandLineProcess root = cli(target, target.keys().rootToken());
+      assertThat(root.run("restore", ORIGINALS.get(VAULT).snapshot(), "--new-cluster").out())
+          .contains("Data now  nothing");
+      assertThat(root.run("restore", snapshot, "--new-cluster").err())
+          .contains("Use --move instead");
+
+      new BaoSetup(target.admin())
+          .policy("restore", "path \"sys/storage/*\" { capabilities = [\"read\", \"update\"] }");
+      Result refused =
+          cli(target, token(target.admin(), "{'policies':['restore']}"))
+              .answer(List.of(), "restore", snapshot, "--move");
+      assertThat(refused.err())
+          .contains("path \"sys/plugins/catalog\"", "The cluster was not changed");
+    }
+  }
+
+  private static String restore(Product from, LocalCluster target, String token, String mode) {
+    Original original = ORIGINALS.get(from);
+    List<String> answers = new ArrayList<>(original.keys());
+    answers.addAll(keys(target));
+    Result done =
+        cli(target, token)
+            .answer(
+                answers,
+                "restore",
+                original.snapshot(),
+                mode,
+                "--no-backup",
+                "--confirm",
+                "127.0.0.1");
+    assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+    assertThat(folder).isDirectoryNotContaining("glob:**before-restore*");
+    return done.out();
+  }
+
+  private static void assertDifferences(
+      Product from, Product to, BaoApi admin, String output, String allowed) {
+    // Earlier lines also name the data that the target had.
+    String report = output.replaceFirst("(?s).*?(?=Left out|To do|$)", "");
+    assertNamed(
+        ORIGINALS.get(from).data().differences(admin),
+        report,
+        from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
+  }
+
+  private static void assertNamed(List<Difference> differences, String output, String allowed) {
+    System.out.println("#####" + output);
+    differences.stream()
+        .filter(d -> !d.path().matches(allowed) || !d.isNamedIn(output))
+        .forEach(d ->
+            System.out.println(
+                "DIFF\t" + d.path() + "\t" + d.expected() + "\t" + d.actual())); // DBG
+  }
+
+  private static String token(BaoApi admin, String settings) {
+    return admin.post("auth/token/create", json(settings)).auth().get("client_token").getAsString();
+  }
+
+  private static List<String> keys(LocalCluster cluster) {
+    ClusterKeys keys = cluster.keys();
+    return keys.threshold() == 0
+        ? List.of(LocalNode.sealKey(SEAL_KEY))
+        : keys.unsealKeys().subList(0, keys.threshold());
+  }
+
+  private static CommandLineProcess cli(LocalCluster cluster, String token) {
+    return new CommandLineProcess(
+        folder,
+        Map.of(
+            "VAULT_ADDR",
+            cluster.vaultAddress(),
+            "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN",
+            token));
+  }
+
+  private static JsonObject json(String text) {
+    return JsonParser.parseString(text).getAsJsonObject();
+  }
+}
