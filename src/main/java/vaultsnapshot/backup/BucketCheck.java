@@ -19,8 +19,8 @@ import vaultsnapshot.s3.LifecycleRule;
 /**
  * Compares the bucket's settings with those of the template.
  *
- * <p>A setting that lets the newest snapshot expire is {@code FAILED}. Other differences are {@code
- * WARNING}.
+ * <p>A setting that lets the newest snapshot expire, or archives it, is {@code FAILED}. Other
+ * differences are {@code WARNING}.
  */
 public record BucketCheck(Bucket bucket) {
   private static final String APPLY =
@@ -53,7 +53,7 @@ public record BucketCheck(Bucket bucket) {
     } catch (BucketException failure) {
       return new SetupReport.Check(
           name,
-          failure.canRetry() ? WARNING : FAILED,
+          failure.canRetry() || failure.isUnsupported() ? WARNING : FAILED,
           "The setting couldn't be read: " + failure.getMessage());
     }
   }
@@ -79,14 +79,14 @@ public record BucketCheck(Bucket bucket) {
     // expire either, so that you can restore it.
     List<String> dangerous =
         rules.stream()
-            .filter(LifecycleRule::removesVersions)
+            .filter(rule -> rule.removesVersions() || rule.archives())
             .filter(rule -> !rule.tags().containsKey(Tier.TAG))
             .map(LifecycleRule::id)
             .toList();
     if (!dangerous.isEmpty()) {
       return new Finding(
           FAILED,
-          "The lifecycle rules %s delete the newest snapshots too. Add a filter for the tag '%s', or another prefix."
+          "The lifecycle rules %s delete the newest snapshots too, or move them to Glacier, where a restore must wait for hours. Add a filter for the tag '%s', or another prefix."
               .formatted(dangerous, Tier.TAG));
     }
     List<String> differences = differences(rules);

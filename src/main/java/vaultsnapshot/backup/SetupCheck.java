@@ -20,6 +20,8 @@ import vaultsnapshot.config.BackupRequest;
 import vaultsnapshot.config.ClusterSecret;
 import vaultsnapshot.config.StagingMode;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.s3.Bucket;
+import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
@@ -164,8 +166,39 @@ public final class SetupCheck {
             _ ->
                 "A test upload worked and left nothing in the bucket. Permissions, KMS key and bucket policy are correct.")
         .ifPresent(this::checkEncryption);
+    checkOverwriting(catalog.bucket(), newest);
     check("bucket: tags", () -> readTags(catalog, newest), finding -> finding);
     checks.addAll(new BucketCheck(catalog.bucket()).checks());
+  }
+
+  /**
+   * Sends the newest receipt again, unchanged, because the function couldn't delete a test object.
+   */
+  private void checkOverwriting(Bucket bucket, Optional<ListedSnapshot> newest)
+      throws InterruptedException {
+    String name = "bucket: overwriting";
+    try {
+      Optional<String> key = newest.map(listed -> listed.name().receiptKey());
+      Optional<String> receipt = key.isPresent() ? bucket.text(key.get()) : Optional.empty();
+      if (receipt.isEmpty()) {
+        add(
+            name,
+            PASSED,
+            "Not checked yet. If your store isn't Amazon S3, check again after a backup.");
+        return;
+      }
+      bucket.put(key.orElseThrow(), receipt.get());
+      add(
+          name,
+          WARNING,
+          "Your S3-compatible store ignores If-None-Match. So two backups with the same name can overwrite each other. Update the store, or use only one schedule.");
+    } catch (BucketException failure) {
+      if (failure.status() == 412) {
+        add(name, PASSED, "The bucket refuses to overwrite objects.");
+      } else {
+        add(name, FAILED, Failures.message(failure));
+      }
+    }
   }
 
   /** CloudFormation can't change the encryption of an existing bucket. */

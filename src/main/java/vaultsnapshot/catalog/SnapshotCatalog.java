@@ -228,6 +228,7 @@ public record SnapshotCatalog(Bucket bucket) {
     try (SnapshotUpload upload = startUpload(testName(), metadata, new PartBuffers(1))) {
       upload.write(0);
       upload.sendRemainingParts();
+      upload.testCommit();
       return upload.kmsKeyArn();
     }
   }

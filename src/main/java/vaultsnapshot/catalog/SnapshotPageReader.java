@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.BucketObject;
 
 /** Lists snapshots page by page, with data from their receipts, metadata and tags. */
@@ -45,8 +46,11 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
       return Optional.empty();
     }
     BucketObject stored = found.get();
-    KeptUntil.Reason reason = keptUntil.find(listed, stored, catalog.retention(listed.name()));
+    KeptUntil.Reason reason = keptUntil.find(listed, stored, tag(listed.name()));
     List<String> problems = new ArrayList<>();
+    if (!stored.isReadable()) {
+      problems.add("archived in " + stored.storageClass());
+    }
     Optional<Receipt> receipt =
         new StoredSnapshotCheck(catalog, _ -> {}).checkReceipt(listed.name(), stored, problems);
     return Optional.of(
@@ -63,5 +67,17 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
                 .or(() -> ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)),
             stored.clusterId(),
             problems.stream().findFirst()));
+  }
+
+  /** Some stores have no tags, and read-only credentials often may not read them. */
+  private Optional<String> tag(SnapshotName name) throws BucketException, InterruptedException {
+    try {
+      return catalog.retention(name);
+    } catch (BucketException failure) {
+      if (failure.canRetry()) {
+        throw failure;
+      }
+      return Optional.of("?");
+    }
   }
 }

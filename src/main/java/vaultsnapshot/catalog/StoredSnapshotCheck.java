@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import vaultsnapshot.archive.DamagedArchiveException;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.catalog.VerificationReport.Finding;
 import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.BucketObject.Availability;
 
@@ -67,6 +69,13 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
       return receipt;
     } catch (InvalidInputException unreadable) {
       problems.add(String.valueOf(unreadable.getMessage()));
+      return Optional.empty();
+    } catch (BucketException failure) {
+      // People restore an archived snapshot without its receipt.
+      if (!(failure.getCause() instanceof InvalidObjectStateException)) {
+        throw failure;
+      }
+      problems.add("The receipt is archived");
       return Optional.empty();
     }
   }

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -155,8 +154,7 @@ public final class Bucket {
    */
   private BucketException explainByGet(String key, BucketException refused)
       throws InterruptedException {
-    if (!(refused.getCause() instanceof AwsServiceException answer
-        && UNEXPLAINED_STATUSES.contains(answer.statusCode()))) {
+    if (!UNEXPLAINED_STATUSES.contains(refused.status())) {
       return refused;
     }
     try {
@@ -331,8 +329,7 @@ public final class Bucket {
     try {
       return send(request, call);
     } catch (BucketException failure) {
-      boolean denied =
-          failure.getCause() instanceof S3Exception answer && answer.statusCode() == 403;
+      boolean denied = failure.status() == 403;
       Optional<ServerSideEncryptionByDefault> encryption = denied ? encryption() : Optional.empty();
       if (encryption.isEmpty()) {
         throw failure;

@@ -1,6 +1,7 @@
 package vaultsnapshot.s3;
 
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import vaultsnapshot.errors.ExplainedException;
 
 /** A failed request to S3. */
@@ -32,5 +33,15 @@ public class BucketException extends ExplainedException {
   /** Returns a failure that can pass. */
   static BucketException temporary(String message, Throwable cause) {
     return new BucketException(message, true, cause);
+  }
+
+  /** Returns the HTTP status of S3's answer, or 0 if there was none. */
+  public int status() {
+    return getCause() instanceof AwsServiceException answer ? answer.statusCode() : 0;
+  }
+
+  /** Returns whether an S3-compatible store lacks the feature. */
+  public boolean isUnsupported() {
+    return status() == 501;
   }
 }

@@ -17,6 +17,7 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param tags applies to objects that have all these tags
  * @param expirationDays the age at which current versions expire
  * @param removesVersions whether current or older versions expire, after some days or at a date
+ * @param archives whether objects move to a storage class in which they can't be read
  * @param abortDays the age at which incomplete uploads are aborted
  */
 public record LifecycleRule(
@@ -26,6 +27,7 @@ public record LifecycleRule(
     Map<String, String> tags,
     Optional<Integer> expirationDays,
     boolean removesVersions,
+    boolean archives,
     Optional<Integer> abortDays) {
   public LifecycleRule {
     tags = Map.copyOf(tags);
@@ -53,6 +55,8 @@ public record LifecycleRule(
             || Optional.ofNullable(rule.noncurrentVersionExpiration())
                 .map(NoncurrentVersionExpiration::noncurrentDays)
                 .isPresent(),
+        rule.transitions().stream()
+            .anyMatch(move -> BucketObject.ARCHIVES.contains(move.storageClassAsString())),
         Optional.ofNullable(rule.abortIncompleteMultipartUpload())
             .map(AbortIncompleteMultipartUpload::daysAfterInitiation));
   }

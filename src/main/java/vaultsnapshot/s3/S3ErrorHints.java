@@ -50,6 +50,11 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
       case "HTTP 400" ->
           Optional.of(
               "S3 gave no reason. Usual reasons are expired credentials and a bucket in another region");
+      case "NotImplemented", "HTTP 501" ->
+          Optional.of(
+              operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
+                  ? "Backups need a store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
+                  : "Your S3-compatible store lacks this feature");
       case "RequestTimeTooSkewed" -> Optional.of("This machine's clock is wrong. Correct it");
       case "InvalidObjectState" ->
           Optional.of(

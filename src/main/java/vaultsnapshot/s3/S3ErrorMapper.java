@@ -102,7 +102,7 @@ public record S3ErrorMapper(
       // The object was replaced, and the checked version doesn't come back.
       return false;
     }
-    return error.statusCode() >= 500
+    return (error.statusCode() >= 500 && error.statusCode() != 501)
         || error.statusCode() == 429
         || switch (code) {
           // S3 can send these errors with status 200 or 400.

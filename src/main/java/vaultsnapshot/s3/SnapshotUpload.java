@@ -132,6 +132,19 @@ public final class SnapshotUpload extends OutputStream {
     }
   }
 
+  /** Checks that the store knows the headers of a commit. A missing part makes this one fail. */
+  public void testCommit() throws IOException, InterruptedException {
+    CompletedPart missing =
+        completedParts().getLast().copy(part -> part.partNumber(parts.size() + 1));
+    try {
+      bucket.complete(key, created.uploadId(), List.of(missing), 0, missing.checksumCRC32C());
+    } catch (BucketException refused) {
+      if (refused.isUnsupported()) {
+        throw refused;
+      }
+    }
+  }
+
   private BucketObject lookUpAfter(
       BucketException failure, long sizeBytes, String crc32c, Instant deadline)
       throws BucketException, InterruptedException {

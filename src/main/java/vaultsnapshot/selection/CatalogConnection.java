@@ -138,6 +138,10 @@ public final class CatalogConnection implements AutoCloseable {
       }
       found = describe(overview, true);
     } catch (BucketException failure) {
+      // Credentials can be limited to one folder.
+      if (failure.status() != 403) {
+        throw failure;
+      }
       found = "The search for it failed: " + failure.getMessage();
     }
     throw new InvalidInputException(

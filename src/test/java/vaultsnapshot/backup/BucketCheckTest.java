@@ -12,6 +12,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.s3.FakeBucket;
 import vaultsnapshot.template.ExampleStack;
@@ -125,6 +127,21 @@ final class BucketCheckTest {
         });
     bucket.refusing(9, "GET .*versioning.*", 503, "SlowDown");
     assertThat(check("bucket: versions").result()).isEqualTo(WARNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GLACIER, FAILED", "DEEP_ARCHIVE, FAILED", "GLACIER_IR, PASSED"})
+  void ruleThatArchivesSnapshotsFails(String storageClass, SetupReport.Result result)
+      throws Exception {
+    String move = "<Transition><Days>1</Days><StorageClass>%s</StorageClass></Transition>";
+    rules.add(rule("cold", "", "", move.formatted(storageClass)));
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(result);
+  }
+
+  @Test
+  void settingThatTheStoreLacksIsAWarning() throws Exception {
+    bucket.refusing(9, "GET .*publicAccessBlock.*", 501, "NotImplemented");
+    assertThat(check("bucket: public access").result()).isEqualTo(WARNING);
   }
 
   private SetupReport.Check check(String name) throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.config.BackupRequest;
 import vaultsnapshot.fakes.FakeVault;
+import vaultsnapshot.fakes.SyntheticSnapshot;
 import vaultsnapshot.local.LocalCa;
 import vaultsnapshot.s3.FakeBucket;
 
@@ -58,6 +59,7 @@ final class SetupCheckTest {
             "bucket: look up",
             "bucket: folder",
             "bucket: write",
+            "bucket: overwriting",
             "bucket: tags",
             "bucket: versions",
             "bucket: public access",
@@ -235,6 +237,31 @@ final class SetupCheckTest {
     SetupReport checks = backup.within(Duration.ofSeconds(-1)).check(EVENT);
     assertThat(names(checks, FAILED)).containsExactly("secret", "bucket: list");
     assertThat(backup.log()).doesNotContain("unexpectedly");
+  }
+
+  @Test
+  void storeThatRefusesConditionalWritesFailsAfterOneDownload() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(100));
+    bucket.refusing(99, FakeBucket.COMPLETE_UPLOAD, 501, "NotImplemented");
+
+    BackupException failure = backup.failure(EVENT);
+    assertThat(backup.downloads()).isEqualTo(1);
+    assertThat(failure).hasMessageContaining("If-None-Match");
+    SetupReport checks = check();
+    assertThat(names(checks, FAILED)).containsExactly("bucket: write");
+    assertThat(finding(checks, "bucket: write")).contains("If-None-Match");
+  }
+
+  @Test
+  void storeThatIgnoresConditionalWritesIsReported() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(100));
+    backup.run(EVENT);
+    assertThat(finding(check(), "bucket: overwriting")).contains("refuses");
+
+    bucket.answering("PUT .*json \\[]", json(200, ""));
+    SetupReport checks = check();
+    assertThat(names(checks, SetupReport.Result.WARNING)).contains("bucket: overwriting");
+    assertThat(finding(checks, "bucket: overwriting")).contains("ignores If-None-Match");
   }
 
   private void grantForSnapshots(String capability) {

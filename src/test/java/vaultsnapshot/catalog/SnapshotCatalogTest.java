@@ -279,6 +279,7 @@ final class SnapshotCatalogTest {
         .containsExactly(
             "POST " + key + " [uploads]",
             "PUT " + key + " [partNumber, uploadId]",
+            "POST " + key + " [uploadId]",
             "DELETE " + key + " [uploadId]");
     assertThat(bucket.received(UPLOAD_PART).getFirst().getBodySize()).isEqualTo(1);
   }

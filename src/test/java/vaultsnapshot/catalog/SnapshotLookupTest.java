@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.FakeBucket;
@@ -122,6 +123,23 @@ final class SnapshotLookupTest {
             "prod/20261122T020000Z.snap from the cluster at https://a (ID a)");
   }
 
+  @ParameterizedTest
+  @CsvSource({"501, NotImplemented", "403, AccessDenied"})
+  void snapshotsAreListedIfTagsCantBeRead(int status, String code) throws Exception {
+    storeFrom("a", "20261122T010000Z");
+    bucket.refusing(9, "GET .*tagging.*", status, code);
+    assertThat(page().getFirst().retention()).contains("?");
+  }
+
+  /** A rule for all objects archives the receipts too. */
+  @Test
+  void archivedSnapshotIsNotListedAsVerified() throws Exception {
+    storeFrom("a", "20261122T010000Z");
+    bucket.header("prod/20261122T010000Z.snap", "x-amz-storage-class", "GLACIER");
+    bucket.refusing(9, FakeBucket.GET, 403, "InvalidObjectState");
+    assertThat(page().getFirst().unverifiedReason()).contains("archived in GLACIER");
+  }
+
   private void storeFrom(String cluster, String... stamps) {
     for (String stamp : stamps) {
       bucket.put(
@@ -137,5 +155,11 @@ final class SnapshotLookupTest {
 
   private Optional<String> newestAt(String time) throws Exception {
     return new NewestSnapshot(catalog, notes::add).find(Instant.parse(time)).map(SnapshotName::key);
+  }
+
+  private List<SnapshotPage.Entry> page() throws Exception {
+    return new SnapshotPageReader(catalog, "prod")
+        .page(Optional.empty(), Optional.empty(), 20)
+        .entries();
   }
 }

@@ -61,15 +61,23 @@ final class BucketSettingsTest {
                 Map.of("retention", "daily"),
                 Optional.of(14),
                 true,
+                false,
                 Optional.empty()),
             new LifecycleRule(
-                "tag", false, "", Map.of("a", "b"), Optional.empty(), true, Optional.empty()),
+                "tag",
+                false,
+                "",
+                Map.of("a", "b"),
+                Optional.empty(),
+                true,
+                false,
+                Optional.empty()),
             new LifecycleRule(
-                "old", true, "vault/", Map.of(), Optional.empty(), false, Optional.of(1)),
+                "old", true, "vault/", Map.of(), Optional.empty(), false, false, Optional.of(1)),
             new LifecycleRule(
-                "prefix", true, "logs/", Map.of(), Optional.of(5), true, Optional.empty()),
+                "prefix", true, "logs/", Map.of(), Optional.of(5), true, false, Optional.empty()),
             new LifecycleRule(
-                "size", true, "", Map.of(), Optional.empty(), false, Optional.empty()));
+                "size", true, "", Map.of(), Optional.empty(), false, false, Optional.empty()));
   }
 
   @Test

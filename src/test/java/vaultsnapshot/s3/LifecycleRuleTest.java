@@ -24,7 +24,7 @@ final class LifecycleRuleTest {
   void ruleAppliesIfPrefixesOverlap(String prefix, boolean applies) {
     LifecycleRule rule =
         new LifecycleRule(
-            "rule", true, prefix, Map.of(), Optional.empty(), false, Optional.empty());
+            "rule", true, prefix, Map.of(), Optional.empty(), false, false, Optional.empty());
     assertThat(rule.appliesTo("prod/")).isEqualTo(applies);
   }
 
