@@ -68,8 +68,9 @@ public final class RepackedFile {
       }
       ZipEntry zipped = new ZipInputStream(new ByteArrayInputStream(start)).getNextEntry();
       if (zipped != null) {
-        return repair(
-            "is a zip archive", "unzip -p %s %s".formatted(name, shellWord(zipped.getName())));
+        // The zip archive of a folder begins with the folder itself.
+        String member = zipped.getName() + (zipped.isDirectory() ? "*.snap" : "");
+        return repair("is a zip archive", "unzip -p %s %s".formatted(name, shellWord(member)));
       }
       byte[] content =
           new GZIPInputStream(new SequenceInputStream(new ByteArrayInputStream(start), in))
