@@ -25,6 +25,7 @@ import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.telemetry.Log;
+import vaultsnapshot.text.Printable;
 
 /**
  * Checks that all snapshots exist that should, that they are good, and that the bucket protects
@@ -169,7 +170,11 @@ public final class Audit {
         problems.add(
             upload.key(),
             "An upload that began at %s was never completed, and you pay for its parts. Add the lifecycle rule AbortIncompleteMultipartUpload to the bucket, or run: aws s3api abort-multipart-upload --bucket %s --key %s --upload-id %s"
-                .formatted(upload.initiated(), settings.bucket(), upload.key(), upload.uploadId()));
+                .formatted(
+                    upload.initiated(),
+                    settings.bucket(),
+                    Printable.shellWord(upload.key()),
+                    Printable.shellWord(upload.uploadId())));
       }
     }
   }

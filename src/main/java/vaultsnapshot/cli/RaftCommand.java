@@ -77,7 +77,10 @@ final class RaftCommand {
   @Command(
       name = "join",
       mixinStandardHelpOptions = true,
-      description = "Add the new node at VAULT_ADDR to a cluster.")
+      description = {
+        "Add the new node at VAULT_ADDR to a cluster.",
+        "The node gets VAULT_CACERT, VAULT_CLIENT_CERT and the private key in VAULT_CLIENT_KEY, so that it can reach the leader."
+      })
   int join(
       @Parameters(
               paramLabel = "ADDRESS",
@@ -87,6 +90,13 @@ final class RaftCommand {
     VaultSettings settings = settings();
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
+      if (settings.clientCertificate().isPresent()) {
+        context
+            .err()
+            .println(
+                "Sending your client certificate and its private key to %s, which uses them to reach the leader."
+                    .formatted(node));
+      }
       vault.system().join(node, leader);
       context.out().println(describeJoin(node, vault.system().sealStatus(node)));
       return ExitCode.SUCCESS;

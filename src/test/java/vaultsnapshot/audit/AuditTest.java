@@ -372,6 +372,13 @@ final class AuditTest {
         .satisfies(problem -> assertThat(problem.message()).contains("contains no snapshot"));
   }
 
+  @Test
+  void namesInPrintedCommandsAreQuoted() throws Exception {
+    bucket.beginUpload("prod/$(date)");
+    assertThat(audit(NOW.plus(Duration.ofDays(6))).problems().getFirst().message())
+        .endsWith("--key 'prod/$(date)' --upload-id 'upload-of-prod/$(date)'");
+  }
+
   private void damage(String stamp) {
     byte[] bytes = bucket.content(snapshot(stamp));
     bytes[bytes.length / 2] ^= 1;
