@@ -721,8 +721,8 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        The newest snapshot of ${ClusterName} is more than 30 percent smaller than the one before. If
-        you didn't delete that much data, tag the older snapshot with retention=kept and check the cluster.
+        The newest snapshot of ${ClusterName} is more than 30 percent smaller than the one before, without tokens and leases.
+        If you didn't delete that much data, tag the older snapshot with retention=kept and check the cluster.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: SizeDropPercent

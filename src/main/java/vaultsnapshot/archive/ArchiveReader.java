@@ -33,6 +33,7 @@ public final class ArchiveReader implements AutoCloseable {
   private final Instant time;
   private final MemberContent state;
   private long entries;
+  private LastingData lasting = new LastingData(0, 0);
 
   /** Reads {@code meta.json}. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
@@ -80,17 +81,20 @@ public final class ArchiveReader implements AutoCloseable {
    */
   long countEntries(Optional<BiConsumer<String, byte[]>> onEntry) throws IOException {
     for (long length = nextEntry(); length > 0; length = nextEntry()) {
-      int shown = 0;
-      if (onEntry.isPresent()) {
-        shown = (int) Math.min(length, MAX_SHOWN_BYTES);
-        ByteBuffer entry = ByteBuffer.wrap(state.read(shown));
-        onEntry
-            .get()
-            .accept(new String(readField(entry), StandardCharsets.UTF_8), readField(entry));
-      }
+      int shown =
+          (int) Math.min(length, onEntry.isPresent() ? MAX_SHOWN_BYTES : LastingData.START_BYTES);
+      ByteBuffer entry = ByteBuffer.wrap(state.read(shown));
+      String key = new String(readField(entry), StandardCharsets.UTF_8);
+      lasting = lasting.plus(key, length);
+      onEntry.ifPresent(receiver -> receiver.accept(key, readField(entry)));
       state.skip(length - shown);
     }
     return entries;
+  }
+
+  /** Call {@link #countEntries} first. */
+  LastingData lasting() {
+    return lasting;
   }
 
   /**

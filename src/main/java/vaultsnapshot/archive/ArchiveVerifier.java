@@ -57,6 +57,7 @@ public final class ArchiveVerifier {
           compressed.crc32c(),
           reader.meta(),
           entries,
+          reader.lasting(),
           unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList());
     }
   }

@@ -18,6 +18,7 @@ public record VerifiedSnapshot(
     String crc32c,
     SnapshotMeta meta,
     long entries,
+    LastingData lasting,
     List<String> unknownContent) {
   public VerifiedSnapshot {
     unknownContent = List.copyOf(unknownContent);

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.archive.LastingData;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.config.NativeCrypto;
 import vaultsnapshot.config.Version;
@@ -98,6 +99,7 @@ public record Receipt(
    * @param fresh whether the Raft index is at least the one that the active node had applied before
    *     the download; absent if that index is unknown
    * @param entries the number of database entries
+   * @param lasting absent in receipts of earlier versions
    * @param unknownContent parts of the archive that this program doesn't know, for example after a
    *     Vault upgrade
    */
@@ -106,6 +108,7 @@ public record Receipt(
       long raftTerm,
       Optional<Boolean> fresh,
       long entries,
+      Optional<LastingData> lasting,
       List<String> unknownContent) {
     public Content {
       unknownContent = List.copyOf(unknownContent);
@@ -155,6 +158,7 @@ public record Receipt(
             ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)
                 .map(applied -> snapshot.meta().index() >= applied),
             snapshot.entries(),
+            Optional.of(snapshot.lasting()),
             snapshot.unknownContent()),
         ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
         ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
@@ -168,9 +172,15 @@ public record Receipt(
 
   /**
    * Returns by how many percent this snapshot is smaller than the previous one, in bytes or in
-   * entries, whichever is more.
+   * entries, whichever is more. Only lasting data counts, if both receipts have it.
    */
   public long sizeDropPercent(Receipt previous) {
+    if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
+      LastingData before = previous.content.lasting.get();
+      LastingData now = content.lasting.get();
+      return Math.max(
+          dropPercent(before.bytes(), now.bytes()), dropPercent(before.entries(), now.entries()));
+    }
     return Math.max(
         sizeDropPercent(previous.object.sizeBytes),
         dropPercent(previous.content.entries, content.entries));

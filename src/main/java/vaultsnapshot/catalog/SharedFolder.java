@@ -1,9 +1,11 @@
 package vaultsnapshot.catalog;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.s3.BucketObject;
 
@@ -13,13 +15,13 @@ public record SharedFolder(SnapshotCatalog catalog) {
   private static final int MAX_CHECKED = 50;
 
   /**
-   * Returns a message if the clusters of the newest snapshots alternate. A single change isn't
-   * reported, because it means that the cluster was rebuilt.
+   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild and a
+   * restore of the old data, only one of them comes back, which isn't reported.
    */
   public Optional<String> findProblem() throws IOException, InterruptedException {
     Map<String, String> clusters = new TreeMap<>();
     String previousId = "";
-    boolean alternate = false;
+    Set<String> cameBack = new HashSet<>();
     // With a wrong CLUSTER_NAME, a restore stores the data of another cluster here once.
     List<ListedSnapshot> snapshots =
         catalog.list().stream().filter(listed -> !listed.name().beforeRestore()).toList();
@@ -28,13 +30,15 @@ public record SharedFolder(SnapshotCatalog catalog) {
       String id = stored.flatMap(BucketObject::clusterId).orElse(previousId);
       if (!id.equals(previousId)) {
         String cluster = stored.map(ObjectMetadata::describeCluster).orElseThrow();
-        alternate |= clusters.putIfAbsent(id, cluster) != null;
+        if (clusters.putIfAbsent(id, cluster) != null) {
+          cameBack.add(id);
+        }
         previousId = id;
       }
     }
-    return alternate
+    return cameBack.size() > 1
         ? Optional.of(
-            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME, which is the stack's parameter ClusterName. If you moved to another cluster and back, ignore this for %s backups"
+            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME, which is the stack's parameter ClusterName. Afterwards, this is still reported for up to %s backups"
                 .formatted(catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_CHECKED))
         : Optional.empty();
   }

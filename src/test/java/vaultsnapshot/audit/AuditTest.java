@@ -346,8 +346,9 @@ final class AuditTest {
 
   @Test
   void clustersThatShareTheFolderAreReported() throws Exception {
-    String key = snapshot("20261104T050000Z");
-    bucket.put(key, bucket.content(key), Map.of("cluster-id", "other"));
+    for (String key : List.of(snapshot(HOURLY), snapshot("20261104T050000Z"))) {
+      bucket.put(key, bucket.content(key), Map.of("cluster-id", "other"));
+    }
     assertThat(audit().problems())
         .singleElement()
         .satisfies(problem ->

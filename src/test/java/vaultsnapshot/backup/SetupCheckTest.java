@@ -183,8 +183,8 @@ final class SetupCheckTest {
 
   @Test
   void folderOfSeveralClustersFails() throws Exception {
-    for (int hour = 0; hour < 3; hour++) {
-      Map<String, String> cluster = Map.of("cluster-id", hour == 1 ? "other" : "own");
+    for (int hour = 0; hour < 4; hour++) {
+      Map<String, String> cluster = Map.of("cluster-id", hour % 2 == 1 ? "other" : "own");
       bucket.put("prod/20261121T0" + hour + "0000Z.snap", new byte[] {1}, cluster);
     }
     SetupReport checks = check();

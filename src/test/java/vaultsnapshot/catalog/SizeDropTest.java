@@ -7,12 +7,17 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.backup.BackupFixture;
 import vaultsnapshot.fakes.FakeVault;
 import vaultsnapshot.fakes.SyntheticSnapshot;
@@ -71,10 +76,38 @@ final class SizeDropTest {
     assertThat(log.toString(StandardCharsets.UTF_8)).contains("WARN", FIRST_RECEIPT);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sys/token/id/h1",
+        "sys/expire/id/auth/token/create/h1",
+        "namespaces/1e3305cd-e447-355c-e88c-1b9573f8ca9a/sys/token/accessor/h1",
+        "namespaces/1e3305cd-e447-355c-e88c-1b9573f8ca9a/auth/1e3305cd-e447-355c-e88c-1b9573f8ca9a/secret_id/a/b"
+      })
+  void onlyWhatPeopleWouldMissIsCompared(String token) throws Exception {
+    backUp("04", 10, token, 900);
+    assertThat(drop(backUp("05", 5, token, 900))).as("tokens hide no loss").contains(50L);
+    assertThat(drop(backUp("06", 5, token, 1))).as("tokens ended").contains(0L);
+  }
+
   private Optional<Long> drop(Receipt receipt) throws InterruptedException {
     return SizeDrop.percent(
         receipt,
         bucket.catalog(),
         Log.to(new PrintStream(log, true, StandardCharsets.UTF_8), InstantSource.system()));
+  }
+
+  private Receipt backUp(String hour, int secrets, String token, int tokens) throws Exception {
+    List<byte[]> entries = new ArrayList<>();
+    entries.addAll(Collections.nCopies(secrets, entry("logical/0f1e2d3c/sys/token/a")));
+    entries.addAll(Collections.nCopies(tokens, entry(token)));
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    SyntheticSnapshot.write(snapshot, entries, INDEX);
+    vault.serveSnapshot(snapshot.toByteArray());
+    return backup.run(BackupFixture.scheduled("2026-11-22T" + hour + ":00:00Z"));
+  }
+
+  private static byte[] entry(String key) {
+    return SyntheticSnapshot.entry(key.getBytes(StandardCharsets.UTF_8), new byte[300]);
   }
 }

@@ -102,6 +102,9 @@ final class SnapshotLookupTest {
     storeFrom("a", "20261122T043000Z-before-restore");
     assertThat(new SharedFolder(catalog).findProblem()).as("a mistaken restore").isEmpty();
     storeFrom("a", "20261122T050000Z");
+    assertThat(new SharedFolder(catalog).findProblem()).as("the old data restored").isEmpty();
+
+    storeFrom("b", "20261122T060000Z");
     assertThat(new SharedFolder(catalog).findProblem().orElseThrow())
         .startsWith(
             "Several clusters store their snapshots in prod/: the cluster at https://a (ID a), the"

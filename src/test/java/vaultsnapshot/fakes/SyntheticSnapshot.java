@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import vaultsnapshot.archive.ArchiveWriter;
 
@@ -46,18 +48,24 @@ public final class SyntheticSnapshot {
     new Random(42).nextBytes(value);
     byte[] entry = entry("logical/0f1e2d3c/value".getBytes(StandardCharsets.UTF_8), value);
     long entries = Math.ceilDiv(sizeBytes, (long) entry.length);
+    write(out, Collections.nCopies(Math.toIntExact(entries), entry), index);
+  }
+
+  /** Writes a snapshot of these results of {@link #entry}. */
+  public static void write(OutputStream out, List<byte[]> entries, long index) throws IOException {
+    long stateBytes = entries.stream().mapToLong(entry -> entry.length).sum();
     String meta =
         """
         {"Version":1,"ID":"bolt-snapshot","Index":%d,"Term":3,"Peers":null,"Configuration":{"Servers":[]},\
         "ConfigurationIndex":1,"Size":%d}
         """
-            .formatted(index, entries * entry.length);
+            .formatted(index, stateBytes);
     ArchiveWriter.write(
         out,
         meta,
-        entries * entry.length,
+        stateBytes,
         state -> {
-          for (long i = 0; i < entries; i++) {
+          for (byte[] entry : entries) {
             state.write(entry);
           }
         },
