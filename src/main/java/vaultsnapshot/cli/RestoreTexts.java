@@ -52,7 +52,9 @@ final class RestoreTexts {
         + row(
             "Backup",
             backup
-                .map(data -> "The present data is first stored in " + data.location())
+                .map(data ->
+                    "The present data is first stored in %s, unless you add --no-backup."
+                        .formatted(data.location()))
                 .orElse("None"))
         + row("Warning", otherCluster(snapshot, plan, clusterName), otherServer(plan, replacement))
         + report(replacement.report())

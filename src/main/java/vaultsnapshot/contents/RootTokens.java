@@ -10,8 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import vaultsnapshot.archive.Sha256;
 
 /**
  * Adds the root tokens of a cluster to the data of another one. Each cluster stores its tokens
@@ -71,17 +70,15 @@ final class RootTokens {
 
   /** Accessors have no dot, and neither have old tokens and those with a chosen ID. */
   private static String storedName(byte[] salt, String value) {
+    if (value.contains(".")) {
+      return "h" + HexFormat.of().formatHex(Sha256.hmac(salt, utf8(value)));
+    }
     try {
-      if (value.contains(".")) {
-        Mac hmac = Mac.getInstance("HmacSHA256");
-        hmac.init(new SecretKeySpec(salt, "HmacSHA256"));
-        return "h" + HexFormat.of().formatHex(hmac.doFinal(utf8(value)));
-      }
       MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
       sha1.update(salt);
       return HexFormat.of().formatHex(sha1.digest(utf8(value)));
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("Every Java platform has HMAC-SHA256 and SHA-1", impossible);
+      throw new IllegalStateException("Every Java platform has SHA-1", impossible);
     }
   }
 

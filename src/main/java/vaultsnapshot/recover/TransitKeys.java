@@ -9,6 +9,7 @@ import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.archive.Sha256;
 import vaultsnapshot.contents.TransitBackups;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
@@ -46,22 +47,48 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
     if (live.isEmpty()) {
       return Difference.MISSING;
     }
-    return hasVersionsOf(live.get(), backup.getAsJsonObject("policy"))
+    return hasVersionsOf(target, live.get(), backup.getAsJsonObject("policy"))
         ? Difference.ofSettings(Settings.changes(settings(backup), live.get()))
         : Difference.because(
             "Vault has another key with this name, and never replaces keys. To recover the old one under another name, add --to with a new path.");
   }
 
-  /** Versions of the same key have the same times. */
-  private static boolean hasVersionsOf(JsonObject live, JsonObject policy) {
+  private boolean hasVersionsOf(String target, JsonObject live, JsonObject policy)
+      throws IOException, InterruptedException {
+    return number(live, "latest_version") >= number(policy, "latest_version")
+        && number(live, "min_available_version") <= number(policy, "min_available_version")
+        && (live.has("keys") ? hasSameTimes(live, policy) : acceptsHmac(target, policy));
+  }
+
+  /** Vault shows no versions of keys of the type hmac, so only their use identifies them. */
+  private boolean acceptsHmac(String target, JsonObject policy)
+      throws IOException, InterruptedException {
+    String version = policy.get("latest_version").getAsString();
+    byte[] key =
+        Base64.getDecoder()
+            .decode(
+                Json.text(policy.getAsJsonObject("keys").getAsJsonObject(version), "key")
+                    .orElse(""));
+    if (key.length == 0) {
+      return false;
+    }
+    byte[] input = "vault-snapshot".getBytes(StandardCharsets.UTF_8);
+    Base64.Encoder base64 = Base64.getEncoder();
+    JsonObject body = new JsonObject();
+    body.addProperty("input", base64.encodeToString(input));
+    body.addProperty(
+        "hmac", "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input)));
+    JsonObject answer = api.write(target.replaceFirst("keys/([^/]+)$", "verify/$1"), body, body);
+    return Json.flag(answer, "valid").orElse(false);
+  }
+
+  private static boolean hasSameTimes(JsonObject live, JsonObject policy) {
     JsonObject versions = policy.getAsJsonObject("keys");
     return live.getAsJsonObject("keys").entrySet().stream()
-            .filter(version -> versions.has(version.getKey()))
-            .allMatch(version ->
-                createdAt(version.getValue())
-                    == versions.getAsJsonObject(version.getKey()).get("creation_time").getAsLong())
-        && number(live, "latest_version") >= number(policy, "latest_version")
-        && number(live, "min_available_version") <= number(policy, "min_available_version");
+        .filter(version -> versions.has(version.getKey()))
+        .allMatch(version ->
+            createdAt(version.getValue())
+                == versions.getAsJsonObject(version.getKey()).get("creation_time").getAsLong());
   }
 
   private static JsonObject settings(JsonObject backup) {

@@ -48,7 +48,7 @@ final class EverythingArrivesIT {
           VAULT,
               "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/special",
           OPENBAO,
-              "team/.*|.*/special|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file");
+              "team/.*|.*/(special|ending)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file");
 
   private static final String NOT_IN_COPY =
       "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(child|orphan|periodic))|sys/audit/file";
@@ -152,12 +152,25 @@ final class EverythingArrivesIT {
             .filter(difference ->
                 difference
                     .path()
-                    .matches("kv1/.*|transit/keys/.*|sys/policies/acl/(reader|special)"))
+                    .matches("kv1/.*|transit/keys/(?!ending).*|sys/policies/acl/(reader|special)"))
             .toList();
     assertNamed(differences, done.err(), from == to ? "" : ONLY_IN.get(from));
     assertThat(done.exitCode())
         .as(done.err())
         .isEqualTo(from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
+
+    target.admin().post("transit/keys/new", json("{'type':'hmac','key_size':32}"));
+    Result occupied =
+        cli(target, target.keys().rootToken())
+            .answer(
+                answers,
+                "recover",
+                "transit/keys/hmac",
+                "--to",
+                "transit/keys/new",
+                "--snapshot",
+                original.snapshot());
+    assertThat(occupied.err()).contains("another key with this name");
   }
 
   @ParameterizedTest
@@ -229,12 +242,14 @@ final class EverythingArrivesIT {
   }
 
   private static void assertNamed(List<Difference> differences, String output, String allowed) {
-    System.out.println("#####" + output);
-    differences.stream()
-        .filter(d -> !d.path().matches(allowed) || !d.isNamedIn(output))
-        .forEach(d ->
-            System.out.println(
-                "DIFF\t" + d.path() + "\t" + d.expected() + "\t" + d.actual())); // DBG
+    assertThat(differences)
+        .as("data that the target can hold")
+        .filteredOn(difference -> !difference.path().matches(allowed))
+        .isEmpty();
+    assertThat(differences)
+        .as("not named in: %s", output)
+        .filteredOn(difference -> !difference.isNamedIn(output))
+        .isEmpty();
   }
 
   private static String token(BaoApi admin, String settings) {

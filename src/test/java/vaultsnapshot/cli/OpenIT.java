@@ -32,6 +32,7 @@ import vaultsnapshot.local.BaoSetup;
 import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCluster;
+import vaultsnapshot.local.Product;
 import vaultsnapshot.local.SampleData;
 import vaultsnapshot.local.TcpListener;
 import vaultsnapshot.local.Waiting;
@@ -311,6 +312,7 @@ final class OpenIT {
       Path link = programs.resolve("bao");
       if (!Files.exists(link)) {
         Files.createSymbolicLink(link, InstalledTools.openBao());
+        Files.createSymbolicLink(programs.resolve("vault"), Product.chosen().program());
       }
       return programs;
     } catch (IOException failure) {

@@ -27,6 +27,7 @@ import vaultsnapshot.local.KvStore;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.LocalNode;
+import vaultsnapshot.local.Product;
 import vaultsnapshot.local.Relay;
 import vaultsnapshot.local.Waiting;
 
@@ -212,9 +213,12 @@ final class RestoreIT {
       Result done =
           cli.run("restore", stagingSnapshot.toString(), "--new-cluster", "--confirm", "new");
       assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+      String seal =
+          Product.chosen() == Product.VAULT
+              ? "'awskms' with the key " + LocalAws.shared().kmsKey("staging-key")
+              : "'static' with the key staging-key";
       assertThat(done.out())
-          .containsPattern("Needed +Set the seal 'static' with the key staging-key")
-          .containsPattern("1\\. Set the seal 'static' with the key staging-key")
+          .contains("Needed    Set the seal " + seal, "1. Set the seal " + seal)
           .doesNotContain("Restored");
       node.kill();
       node.configure(List.of(), "staging-key");

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import vaultsnapshot.local.KvStore;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.LocalNode;
+import vaultsnapshot.local.Product;
 import vaultsnapshot.local.SampleData;
 import vaultsnapshot.local.Waiting;
 
@@ -48,8 +50,9 @@ final class RewrittenRestoreIT {
 
   private static final String SEAL_KEY = "seal-key";
 
-  /** The key as an administrator types it. */
-  private static final String STATIC_KEY = LocalNode.sealKey(SEAL_KEY);
+  /** What an administrator types for auto-unseal. Vault uses AWS KMS, which needs nothing. */
+  private static final List<String> TYPED_SEAL_KEY =
+      Product.chosen() == Product.VAULT ? List.of() : List.of(LocalNode.sealKey(SEAL_KEY));
 
   private static LocalCluster original;
   private static SampleData data;
@@ -77,8 +80,11 @@ final class RewrittenRestoreIT {
               .answer(
                   keys(original, target), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(done.out()).contains("No node needs a restart");
+      for (LocalNode node : target.nodes()) {
+        node.awaitReady();
+      }
       data.assertUsable(target.admin());
-
       Matcher undo = Pattern.compile("vault-snapshot (restore /.+)").matcher(done.out());
       assertThat(undo.find()).as(done.out()).isTrue();
       List<String> command = new ArrayList<>(List.of(undo.group(1).split(" ")));
@@ -94,18 +100,21 @@ final class RewrittenRestoreIT {
   void clusterKeepsItsSeal() {
     try (LocalCluster target = LocalCluster.start(1, SEAL_KEY)) {
       List<String> answers = new ArrayList<>(keys(original));
-      answers.add(STATIC_KEY);
+      answers.addAll(TYPED_SEAL_KEY);
       Result done =
           cli(target, Map.of())
               .answer(answers, "restore", snapshot, "--move", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(done.out())
+          .contains("This cluster is new, so there is nothing to go back to")
+          .doesNotContain("To bring it back", "Warning");
       data.assertUsable(target.admin());
       target.addNode(SEAL_KEY);
     }
   }
 
   @Test
-  void openBaoTakesSnapshotOfVaultWithAwsKms() throws IOException {
+  void clusterTakesSnapshotOfOldVaultWithAwsKms() throws IOException {
     String recorded =
         OpenableSnapshots.file("vault-1.15.3-awskms.snap").toAbsolutePath().toString();
     try (FakeKms kms = new FakeKms("vault-1.15.3-awskms.json");
@@ -117,6 +126,24 @@ final class RewrittenRestoreIT {
       assertThat(target.admin().get("secret/data/app/db").data().getAsJsonObject("data"))
           .hasToString("{\"password\":\"auto-unsealed\"}");
       target.addNode();
+    }
+  }
+
+  @Test
+  void backupOfACopyStaysOutOfTheOriginalsFolder(@TempDir Path parent) throws IOException {
+    Path oddFolder = Files.createDirectory(parent.resolve("a $(b)"));
+    Map<String, String> production =
+        Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "production");
+    assertThat(cli(original, production).run("snapshot").exitCode()).isZero();
+    try (LocalCluster staging = LocalCluster.start(1)) {
+      new BaoSetup(staging.admin()).kv("present").write("data", VALUE);
+      Result done =
+          new CommandLineProcess(oddFolder, variables(staging, production))
+              .answer(
+                  keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.err()).isZero();
+      assertThat(done.out()).contains("vault-snapshot restore '" + oddFolder, "--no-backup");
+      assertThat(cli(original, production).run("list").out()).contains("1 of 1");
     }
   }
 
@@ -245,7 +272,7 @@ final class RewrittenRestoreIT {
       admin.put("sys/leases/renew", lease);
       assertThat(requests).contains("PUT").doesNotContain("DELETE");
 
-      List<String> answers = new ArrayList<>(List.of(STATIC_KEY));
+      List<String> answers = new ArrayList<>(TYPED_SEAL_KEY);
       answers.addAll(keys(target));
       Result done =
           cli(target, BUCKET_SETTINGS)
@@ -274,10 +301,14 @@ final class RewrittenRestoreIT {
   }
 
   private static CommandLineProcess cli(LocalCluster cluster, Map<String, String> bucket) {
+    return new CommandLineProcess(folder, variables(cluster, bucket));
+  }
+
+  private static Map<String, String> variables(LocalCluster cluster, Map<String, String> bucket) {
     Map<String, String> variables = new HashMap<>(bucket);
     variables.put("VAULT_ADDR", cluster.awaitLeader().address().toString());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());
-    return new CommandLineProcess(folder, variables);
+    return variables;
   }
 }

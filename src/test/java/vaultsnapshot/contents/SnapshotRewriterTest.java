@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 final class SnapshotRewriterTest {
@@ -89,6 +90,38 @@ final class SnapshotRewriterTest {
     assertThat(rewritten.sealType()).isEqualTo("awskms");
     assertThat(mounts(rewritten.unseal(OpenableSnapshots::decryptWithKms)))
         .containsExactlyInAnyOrderElementsOf(mounts(OpenableSnapshots.vault()));
+  }
+
+  /** A new cluster's own catalog doesn't have the plugin yet. */
+  @Test
+  void engineOfARegisteredPluginIsKept() throws Exception {
+    String registration = "core/plugin-catalog/secret/kv/v1.0.0";
+    OpenSnapshot without = OpenableSnapshots.openBao();
+    byte[] archive =
+        ChangedSnapshotTest.change(
+            entries ->
+                entries.put(
+                    registration, without.keyring().encrypt(registration, new byte[] {'{', '}'})),
+            true);
+    OpenSnapshot with =
+        OpenableSnapshots.sealed(archive)
+            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+    Predicate<String> allButKv = plugin -> !plugin.equals("secret/kv");
+
+    RewriteReport kept =
+        new SnapshotRewriter(with, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
+    RewriteReport lost =
+        new SnapshotRewriter(without, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
+
+    assertThat(kept.leftOut()).isEmpty();
+    assertThat(kept.tasks())
+        .singleElement()
+        .asString()
+        .contains("Install the plugin kv", "secret/");
+    assertThat(lost.leftOut()).singleElement().asString().contains("secret/ (kv)");
+    assertThat(rewrite(without, with).entries())
+        .as("the target's plugins")
+        .containsKey(registration);
   }
 
   private static List<String> mounts(OpenSnapshot snapshot) throws IOException {

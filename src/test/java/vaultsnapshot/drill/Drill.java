@@ -1,5 +1,7 @@
 package vaultsnapshot.drill;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCa;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.LocalNode;
+import vaultsnapshot.local.Product;
 import vaultsnapshot.local.Terminal;
 import vaultsnapshot.local.Waiting;
 import vaultsnapshot.local.WorkFolder;
@@ -76,7 +79,7 @@ public final class Drill implements AutoCloseable {
     createBucket(bucket);
     createBucket(bucket + "-replica");
     cluster.ca().writePem(home.resolve("vault-ca.pem"));
-    program("vault", "exec '%s' \"$@\"".formatted(InstalledTools.openBao()));
+    program("vault", "exec '%s' \"$@\"".formatted(Product.chosen().program()));
     program("aws", "exec '%s' -m awscli \"$@\"".formatted(InstalledTools.localstackPython()));
     program("sleep", "exec /bin/sleep 1");
     program(
@@ -97,7 +100,7 @@ public final class Drill implements AutoCloseable {
     try (LocalAws aws = LocalAws.start();
         Drill drill = new Drill(aws)) {
       drill.run();
-    } catch (Exception failure) {
+    } catch (Exception | AssertionError failure) {
       failure.printStackTrace();
       System.exit(1);
     }
@@ -178,6 +181,9 @@ public final class Drill implements AutoCloseable {
     for (String block : blocks) {
       walked.add(block);
       String output = terminal.run(local(block), this::answer);
+      if (block.contains("vault-snapshot restore")) {
+        checkRestore(output);
+      }
       Matcher printed = PRINTED_TOKEN.matcher(output);
       if (printed.find()) {
         unsealKeys = PRINTED_KEY.matcher(output).results().map(key -> key.group(1)).toList();
@@ -189,6 +195,16 @@ public final class Drill implements AutoCloseable {
       // A person needs this time to read the next step.
       Waiting.until("a leader", LIMIT, () -> cluster.nodes().stream().allMatch(Drill::isSettled));
     }
+  }
+
+  private static void checkRestore(String output) {
+    assertThat(output)
+        .as("people could type a key at an earlier, visible question")
+        .doesNotContainPattern("(?s)(y/n|type its host name).*\\(hidden\\)");
+    assertThat(output)
+        .doesNotContain("Warning")
+        .contains("don't restore 'newest'")
+        .containsAnyOf("No node needs a restart", "Restart these nodes in this order");
   }
 
   private static boolean restores(String block) {

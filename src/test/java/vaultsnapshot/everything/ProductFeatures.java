@@ -18,6 +18,10 @@ final class ProductFeatures {
     if (data.isVault()) {
       return;
     }
+    data.write(
+        "sys/policies/acl/ending", "{'policy':'path \"a\" { capabilities = [] }','ttl':'24h'}");
+    data.write("transit/keys/ending", "{}");
+    data.admin().delete("transit/keys/ending/soft-delete");
     data.write("transit/keys/mldsa", "{'type':'mldsa-44'}");
     data.send("ssh/issuers/import/second", "{'generate_signing_key':true,'key_type':'ed25519'}");
     data.shows("ssh/issuer/second");

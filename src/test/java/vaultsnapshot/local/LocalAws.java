@@ -2,6 +2,7 @@ package vaultsnapshot.local;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -9,6 +10,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 
@@ -30,6 +32,7 @@ public final class LocalAws implements AutoCloseable {
   private final WorkFolder folder;
   private final SdkHttpClient http;
   private final S3Client s3;
+  private final Map<String, String> kmsKeys = new HashMap<>();
   private final SecretsManagerClient secretsManager;
 
   private LocalAws(LocalCa ca, LocalstackServer server) {
@@ -98,6 +101,19 @@ public final class LocalAws implements AutoCloseable {
         request.bucket(name).versioningConfiguration(status -> status.status("Enabled")));
   }
 
+  /** Returns the ARN of a KMS key. The first call with a name creates it. */
+  public synchronized String kmsKey(String name) {
+    try (KmsClient kms =
+        KmsClient.builder()
+            .httpClient(http)
+            .endpointOverride(endpoint())
+            .region(Region.of(REGION))
+            .credentialsProvider(credentials())
+            .build()) {
+      return kmsKeys.computeIfAbsent(name, _ -> kms.createKey().keyMetadata().arn());
+    }
+  }
+
   /** Returns a Secrets Manager client. */
   public SecretsManagerClient secretsManager() {
     return secretsManager;
@@ -131,6 +147,8 @@ public final class LocalAws implements AutoCloseable {
         "AWS_ENDPOINT_URL_S3",
         endpoint().toString(),
         "AWS_ENDPOINT_URL_SECRETS_MANAGER",
+        endpoint().toString(),
+        "AWS_ENDPOINT_URL_KMS",
         endpoint().toString(),
         "AWS_REGION",
         REGION,

@@ -27,6 +27,7 @@ public final class LocalNode {
   private final BaoApi api;
   private final int clusterPort;
   private final Consumer<JsonObject> changes;
+  private final Map<String, String> variables = new HashMap<>();
   private Optional<LocalProcess> process = Optional.empty();
 
   LocalNode(
@@ -99,7 +100,7 @@ public final class LocalNode {
   public void start() {
     List<String> command =
         List.of(program.toString(), "server", "-config=" + folder.resolve("server.json"));
-    process = Optional.of(LocalProcess.start(id, clusterFolder, command, Map.of()));
+    process = Optional.of(LocalProcess.start(id, clusterFolder, command, variables));
     process()
         .awaitReady(READY_LIMIT, () -> api.statusOf("sys/seal-status").equals(Optional.of(200)));
   }
@@ -159,7 +160,8 @@ public final class LocalNode {
   private String configuration(List<URI> leaders, String... keys) {
     Map<String, Object> configuration = new HashMap<>();
     if (keys.length > 0) {
-      configuration.put("seal", Map.of("static", seal(keys)));
+      configuration.put(
+          "seal", isVault() ? Map.of("awskms", kmsSeal(keys[0])) : Map.of("static", seal(keys)));
     }
     Map<String, String> listener =
         Map.of(
@@ -180,7 +182,7 @@ public final class LocalNode {
     configuration.put("api_addr", address.toString());
     configuration.put("cluster_addr", "https://" + clusterAddress());
     configuration.put("log_level", "info");
-    if (program.endsWith("vault")) {
+    if (isVault()) {
       // HashiCorp Vault 1.20 and later need it, and OpenBao refuses it.
       configuration.put("disable_mlock", true);
     }
@@ -193,6 +195,18 @@ public final class LocalNode {
     return Map.of(
         "leader_api_addr", leader.toString(),
         "leader_ca_cert_file", folder.resolve("ca.pem").toString());
+  }
+
+  private boolean isVault() {
+    return program.endsWith("vault");
+  }
+
+  /** Vault Community has no static seal, and OpenBao needs a plugin for AWS KMS. */
+  private Map<String, String> kmsSeal(String key) {
+    LocalAws aws = LocalAws.shared();
+    variables.putAll(aws.environment());
+    variables.put("AWS_CA_BUNDLE", aws.caFile().toString());
+    return Map.of("kms_key_id", aws.kmsKey(key), "endpoint", aws.endpoint().toString());
   }
 
   /** Returns the key for auto-unseal with this ID, in base64. */
