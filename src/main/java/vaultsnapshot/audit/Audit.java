@@ -16,13 +16,11 @@ import vaultsnapshot.audit.ReadBack.Candidate;
 import vaultsnapshot.backup.Backup;
 import vaultsnapshot.backup.BucketCheck;
 import vaultsnapshot.backup.SetupReport;
-import vaultsnapshot.catalog.DueSnapshots;
 import vaultsnapshot.catalog.ListedSnapshot;
 import vaultsnapshot.catalog.SharedFolder;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotListing;
 import vaultsnapshot.catalog.SnapshotName;
-import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.telemetry.Log;
 import vaultsnapshot.text.Printable;
@@ -45,7 +43,6 @@ public final class Audit {
 
   private final ProblemList problems;
   private Optional<AuditRecord> previous = Optional.empty();
-  private Optional<RetentionDays> appliedDays = Optional.empty();
 
   /** Creates an audit, to be run once. It ends by the catalog's deadline. */
   public Audit(SnapshotCatalog catalog, Log log, InstantSource clock) {
@@ -84,16 +81,10 @@ public final class Audit {
     previous.ifPresent(record -> problems.markAsKnown(record.problems()));
     checkObjects(folder);
     checkBucket();
-    problems.check(
-        catalog.keyPrefix(), () -> appliedDays = DueSnapshots.days(catalog, folder, now()));
+
     RetentionCheck retention =
         new RetentionCheck(
-            catalog,
-            folder,
-            appliedDays.or(settings::retentionDays).orElseThrow(),
-            previous,
-            now(),
-            problems);
+            catalog, folder, settings.retentionDays().orElseThrow(), previous, now(), problems);
     List<Loss> losses = new ArrayList<>();
     problems.check(
         catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(records.wereDeleted())));
@@ -101,7 +92,7 @@ public final class Audit {
     Map<String, String> tags = retention.checkDue();
     ReadBack readBack =
         new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
-    List<AuditedSnapshot> audited = readBack.run(candidates(folder.snapshots()));
+    List<AuditedSnapshot> audited = readBack.run(candidates(folder.snapshots(), previous));
     audited.forEach(this::reportDefect);
     AuditRecord record =
         new AuditRecord(
@@ -187,7 +178,8 @@ public final class Audit {
   }
 
   /** Adds what the last audit knew about each snapshot. */
-  private List<Candidate> candidates(List<ListedSnapshot> snapshots) {
+  static List<Candidate> candidates(
+      List<ListedSnapshot> snapshots, Optional<AuditRecord> previous) {
     Map<String, AuditedSnapshot> known = new HashMap<>();
     previous.ifPresent(
         record -> record.snapshots().forEach(snapshot -> known.put(snapshot.key(), snapshot)));

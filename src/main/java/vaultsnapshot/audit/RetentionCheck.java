@@ -1,5 +1,6 @@
 package vaultsnapshot.audit;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import vaultsnapshot.config.RetentionDays;
 /**
  * Checks that each snapshot stays as long as it should, and no longer.
  *
+ * @param days today's settings. Backups keep snapshots at least so long
  * @param previous what the last audit found
  */
 record RetentionCheck(
@@ -39,10 +41,7 @@ record RetentionCheck(
   /** S3 keeps deleted snapshots for seven days. Afterwards, they are lost. */
   private static final Duration REPORTED = Duration.ofDays(7);
 
-  /** S3 can take two extra days to apply a lifecycle rule. */
-  private static final Duration MAX_DELAY = Duration.ofDays(3);
-
-  /** Each needs up to three requests. */
+  /** Each needs up to four requests. */
   private static final int MAX_DUE = 100;
 
   private static final int MAX_NAMED = 5;
@@ -122,7 +121,7 @@ record RetentionCheck(
     Instant end =
         tag.map(value -> RetentionTag.end(value, stay.snapshot().storedAt(), days))
             .orElse(stay.end());
-    return tag.equals(Optional.of(DueSnapshots.tag(stay))) || !end.isAfter(nextAudit());
+    return stay.expiresWith(tag) || !end.isAfter(nextAudit());
   }
 
   /** Reports tags that let one of the newest snapshots expire. */
@@ -158,27 +157,34 @@ record RetentionCheck(
    * @return their tags by key
    */
   Map<String, String> checkDue() throws InterruptedException {
-    // Nothing expires while no backups run.
-    Instant limit = folder.newestTime().minus(MAX_DELAY);
     DueSnapshots due = new DueSnapshots(catalog, folder, days);
     Map<String, String> tags = new HashMap<>();
-    for (Stay each : due.at(nextAudit()).stream().limit(MAX_DUE).toList()) {
+    for (Stay each : due.at(nextAudit())) {
       String key = each.name().key();
-      problems.check(
-          key,
-          () -> {
-            DueSnapshots.State state = due.state(each, nextAudit());
-            tags.put(key, state == DueSnapshots.State.KEPT ? "kept" : DueSnapshots.tag(each));
-            if (state == DueSnapshots.State.UNTAGGED && each.end().isBefore(limit)) {
-              problems.add(
-                  key,
-                  "The snapshot should have expired, but has no tag '"
-                      + Tier.TAG
-                      + "'. The next backups add it. If they don't, the snapshot function's log says why.");
-            }
-          });
+      tags.put(key, each.expiryTag());
+      if (tags.size() <= MAX_DUE) {
+        problems.check(key, () -> tags.put(key, checkTag(due, each)));
+      }
     }
     return tags;
+  }
+
+  /** Returns the tag that a snapshot can have at the next audit. */
+  private String checkTag(DueSnapshots due, Stay stay) throws IOException, InterruptedException {
+    Optional<String> tag = catalog.retention(stay.name());
+    if (stay.expiresWith(tag)) {
+      return stay.expiryTag();
+    }
+    Instant end = due.end(stay, tag);
+    // Backups need some days after a pause or a change of the settings.
+    Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
+    if (end.isBefore(limit)
+        && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
+      problems.add(
+          stay.name().key(),
+          "The snapshot should have expired, but has no tag 'retention'. The next backups add it. If they don't, the snapshot function's log says why.");
+    }
+    return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
   }
 
   private Instant nextAudit() {

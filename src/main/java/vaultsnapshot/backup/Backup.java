@@ -148,7 +148,8 @@ public final class Backup {
   /** Lets old snapshots expire. The backup succeeds even if this fails. */
   private void tagOldSnapshots(Run run) throws InterruptedException {
     if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
-      log.info("Old snapshots stay, because RETENTION_DAYS isn't set. Deploy the new template.");
+      log.info(
+          "Old snapshots stay, because RETENTION_DAYS isn't set. The function gets it from the current template.");
     }
     try {
       int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());

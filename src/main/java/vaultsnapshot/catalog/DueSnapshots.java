@@ -15,15 +15,8 @@ import vaultsnapshot.s3.BucketException;
  * midnight, but some stay.
  */
 public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, RetentionDays days) {
-  /** What happens to a snapshot whose days are over. */
-  public enum State {
-    /** A person or an earlier version keeps it, or it is next to a change of the cluster. */
-    KEPT,
-    /** S3 will delete it. */
-    TAGGED,
-    /** The next backup will tag it. */
-    UNTAGGED
-  }
+  /** S3 can take two extra days to apply a lifecycle rule. */
+  public static final Duration MAX_DELAY = Duration.ofDays(3);
 
   /**
    * Returns for how many days to keep snapshots. Fewer days apply only if the function already had
@@ -54,25 +47,16 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
         .toList();
   }
 
-  /** Finds out whether a snapshot may expire. This needs up to three requests. */
-  public State state(Stay due, Instant now) throws IOException, InterruptedException {
-    Optional<String> tag = catalog.retention(due.name());
-    if (tag.equals(Optional.of(tag(due)))) {
-      return State.TAGGED;
-    }
-    Instant storedAt = due.snapshot().storedAt();
-    boolean kept =
-        tag.filter(value -> RetentionTag.end(value, storedAt, days).isAfter(now)).isPresent()
-            || (due.atLeastLongest(days).end().isAfter(now) && isAtClusterChange(due.snapshot()));
-    return kept ? State.KEPT : State.UNTAGGED;
-  }
-
   /**
-   * Returns the tag that lets a snapshot expire. The days in its lifecycle rule are over, because
-   * no snapshot stays for less time.
+   * Returns when a backup may tag a snapshot. This is after its days if a tag keeps it, or if it is
+   * next to a change of the cluster. It needs up to two requests.
    */
-  public static String tag(Stay due) {
-    return (due.name().manual() ? Tier.MANUAL : Tier.HOURLY).tagValue();
+  public Instant end(Stay stay, Optional<String> tag) throws IOException, InterruptedException {
+    Instant storedAt = stay.snapshot().storedAt();
+    Stay kept =
+        tag.map(value -> stay.atLeast(RetentionTag.end(value, storedAt, days))).orElse(stay);
+    Instant longest = kept.atLeastLongest(days).end();
+    return longest.isAfter(kept.end()) && isAtClusterChange(stay.snapshot()) ? longest : kept.end();
   }
 
   /**

@@ -42,8 +42,24 @@ public final class Retention {
 
     /** Returns the same for a snapshot whose data no later one contains. */
     Stay atLeastLongest(RetentionDays days) {
-      Instant longest = snapshot.storedAt().plus(Duration.ofDays(days.longest()));
-      return longest.isAfter(end) ? new Stay(snapshot, tier, longest) : this;
+      return atLeast(snapshot.storedAt().plus(Duration.ofDays(days.longest())));
+    }
+
+    Stay atLeast(Instant other) {
+      return other.isAfter(end) ? new Stay(snapshot, tier, other) : this;
+    }
+
+    /**
+     * Returns the tag that lets the snapshot expire. The days in its lifecycle rule are over by
+     * then, because no snapshot stays for less time.
+     */
+    public String expiryTag() {
+      return (name().manual() ? Tier.MANUAL : Tier.HOURLY).tagValue();
+    }
+
+    /** Returns whether S3 deletes the snapshot with this tag. */
+    public boolean expiresWith(Optional<String> tag) {
+      return tag.equals(Optional.of(expiryTag()));
     }
   }
 

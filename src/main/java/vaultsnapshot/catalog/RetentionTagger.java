@@ -1,7 +1,6 @@
 package vaultsnapshot.catalog;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,8 +18,6 @@ import vaultsnapshot.s3.BucketException;
  * and the cost of a backup doesn't grow with the bucket.
  */
 public final class RetentionTagger {
-  /** S3 can take two extra days to apply a lifecycle rule. */
-  private static final Duration MAX_DELAY = Duration.ofDays(3);
 
   /** Each needs five requests. */
   private static final int MAX_TAGGED = 1_000;
@@ -50,7 +47,7 @@ public final class RetentionTagger {
     Optional<RetentionDays> days = DueSnapshots.days(catalog, folder, now);
     if (days.isPresent()) {
       DueSnapshots due = new DueSnapshots(catalog, folder, days.get());
-      List<Stay> overdue = new ArrayList<>(due.at(now.minus(MAX_DELAY)));
+      List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
       List<Stay> all = due.at(now);
       // Earlier runs tagged all that are older than a tagged one, unless S3 refused it.
       tag(all.subList(0, all.size() - overdue.size()), due, now);
@@ -70,8 +67,9 @@ public final class RetentionTagger {
     int unchanged = 0;
     for (Stay each : snapshots.subList(0, Math.min(MAX_TAGGED, snapshots.size()))) {
       try {
-        if (due.state(each, now) == DueSnapshots.State.UNTAGGED) {
-          catalog.tagRetention(each.name(), DueSnapshots.tag(each));
+        Optional<String> tag = catalog.retention(each.name());
+        if (!each.expiresWith(tag) && !due.end(each, tag).isAfter(now)) {
+          catalog.tagRetention(each.name(), each.expiryTag());
           tagged++;
         } else {
           unchanged++;

@@ -71,11 +71,7 @@ public record SnapshotCatalog(Bucket bucket) {
 
   /** Returns all objects that the functions know. */
   public SnapshotListing listFolder() throws BucketException, InterruptedException {
-    return list("");
-  }
-
-  private SnapshotListing list(String after) throws BucketException, InterruptedException {
-    List<S3Object> objects = bucket.list(after);
+    List<S3Object> objects = bucket.list();
     Set<SnapshotName> receipts =
         objects.stream()
             .flatMap(object ->
@@ -113,14 +109,14 @@ public record SnapshotCatalog(Bucket bucket) {
         .toList();
   }
 
-  /** Returns the snapshots whose data is at least this new, newest first. */
-  public List<ListedSnapshot> listSince(Instant time) throws BucketException, InterruptedException {
-    // S3 returns only keys that sort after this text. Keys with exactly this time do, because they
-    // are longer.
-    String after = keyPrefix() + SnapshotName.stamp(time.minus(EventReader.MAX_DELAY));
+  /** Returns those of {@code all} whose data is at least this new. */
+  public List<ListedSnapshot> since(Instant time, List<ListedSnapshot> all)
+      throws BucketException, InterruptedException {
     List<ListedSnapshot> snapshots = new ArrayList<>();
-    for (ListedSnapshot listed : list(after).snapshots()) {
-      if (!listed.name().scheduledAt().isBefore(time) || !takenAt(listed.name()).isBefore(time)) {
+    for (ListedSnapshot listed : all) {
+      Instant named = listed.name().scheduledAt();
+      boolean mayBeLate = !named.plus(EventReader.MAX_DELAY).isBefore(time);
+      if (!named.isBefore(time) || (mayBeLate && !takenAt(listed.name()).isBefore(time))) {
         snapshots.add(listed);
       }
     }

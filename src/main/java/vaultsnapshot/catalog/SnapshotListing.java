@@ -27,8 +27,13 @@ public record SnapshotListing(
 
   /** Returns when the last backup was stored. This is S3's time. */
   public Instant newestTime() {
+    return newestTimeUpTo(Instant.MAX);
+  }
+
+  public Instant newestTimeUpTo(Instant limit) {
     return snapshots.stream()
         .map(ListedSnapshot::storedAt)
+        .filter(time -> !time.isAfter(limit))
         .max(Comparator.naturalOrder())
         .orElse(Instant.EPOCH);
   }

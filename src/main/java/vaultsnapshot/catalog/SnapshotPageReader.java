@@ -4,22 +4,32 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.catalog.Retention.Stay;
+import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.BucketObject;
 
 /** Lists snapshots page by page, with data from their receipts, metadata and tags. */
 public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
+  /** Any days show which snapshots are the newest ones. */
+  private static final RetentionDays UNKNOWN = new RetentionDays(1, 1, 1, 1);
+
   /**
    * Reads one page.
    *
    * @param since the earliest time of a snapshot's data
    * @param from the first snapshot of the page, from {@link SnapshotPage#next}
-   * @param size the number of snapshots on a page; each needs three requests to S3
+   * @param size the number of snapshots on a page; each needs up to five requests to S3
    */
   public SnapshotPage page(Optional<Instant> since, Optional<SnapshotName> from, int size)
       throws IOException, InterruptedException {
-    List<ListedSnapshot> all = since.isPresent() ? catalog.listSince(since.get()) : catalog.list();
+    SnapshotListing folder = catalog.listFolder();
+    List<ListedSnapshot> all =
+        since.isPresent() ? catalog.since(since.get(), folder.snapshots()) : folder.snapshots();
     // The first snapshot of the page may have expired since the previous page was read.
     List<ListedSnapshot> rest =
         all.stream()
@@ -27,11 +37,20 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
                 from.isPresent()
                     && SnapshotName.OLDEST_FIRST.compare(listed.name(), from.get()) > 0)
             .toList();
-    Optional<ListedSnapshot> newer = all.reversed().stream().skip(rest.size()).findFirst();
-    KeptUntil keptUntil = new KeptUntil(catalog, since.isPresent() ? catalog.list() : all, newer);
+    // The command doesn't know RetentionDays, but the newest backup has stored them.
+    Optional<RetentionDays> days =
+        all.isEmpty()
+            ? Optional.empty()
+            : catalog
+                .find(folder.scheduled().getFirst().name())
+                .flatMap(ObjectMetadata::retentionDays);
+    Optional<DueSnapshots> due = days.map(known -> new DueSnapshots(catalog, folder, known));
+    Map<SnapshotName, Stay> stays =
+        Retention.of(folder.snapshots(), days.orElse(UNKNOWN)).stream()
+            .collect(Collectors.toMap(Stay::name, stay -> stay));
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     for (ListedSnapshot listed : rest.subList(0, Math.min(size, rest.size()))) {
-      entry(listed, keptUntil).ifPresent(entries::add);
+      entry(Objects.requireNonNull(stays.get(listed.name())), due).ifPresent(entries::add);
     }
     Optional<String> next =
         rest.size() > size ? Optional.of(rest.get(size).name().key()) : Optional.empty();
@@ -39,14 +58,22 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
   }
 
   /** Returns nothing if the snapshot has expired since the listing. */
-  private Optional<SnapshotPage.Entry> entry(ListedSnapshot listed, KeptUntil keptUntil)
+  private Optional<SnapshotPage.Entry> entry(Stay stay, Optional<DueSnapshots> due)
       throws IOException, InterruptedException {
+    ListedSnapshot listed = stay.snapshot();
     Optional<BucketObject> found = catalog.find(listed.name());
     if (found.isEmpty()) {
       return Optional.empty();
     }
     BucketObject stored = found.get();
-    KeptUntil.Reason reason = keptUntil.find(listed, stored, tag(listed.name()));
+    Optional<String> tag = tag(listed.name());
+    Instant end = Instant.MAX;
+    if (due.isPresent()) {
+      end =
+          stay.expiresWith(tag)
+              ? RetentionTag.end(stay.expiryTag(), listed.storedAt(), due.get().days())
+              : due.get().end(stay, tag);
+    }
     List<String> problems = new ArrayList<>();
     if (!stored.isReadable()) {
       problems.add("archived in " + stored.storageClass());
@@ -60,8 +87,8 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
             listed.name().manual(),
             stored.sizeBytes(),
             listed.storageClass(),
-            reason.tier(),
-            reason.end(),
+            tag.or(() -> stay.tier().map(tier -> due.isPresent() ? tier.tagValue() : "kept")),
+            Optional.of(end).filter(Instant.MAX::isAfter),
             receipt
                 .map(its -> its.content().raftIndex())
                 .or(() -> ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)),

@@ -143,7 +143,7 @@ final class VerifyCommand implements Callable<Integer> {
       return List.of(SnapshotSelector.name(context, store, argument));
     }
     List<ListedSnapshot> listed =
-        since.isPresent() ? store.catalog().listSince(since.get()) : store.catalog().list();
+        store.catalog().since(since.orElse(Instant.MIN), store.catalog().list());
     if (listed.isEmpty()) {
       throw new ExplainedException(store.notFound());
     }

@@ -230,17 +230,12 @@ public final class Bucket {
         put -> s3.putObject(put, RequestBody.fromString(json)));
   }
 
-  /**
-   * Lists the objects of this cluster in the order of their keys.
-   *
-   * @param after lists only keys that sort after this one
-   */
-  public List<S3Object> list(String after) throws BucketException, InterruptedException {
+  /** Lists the objects of this cluster in the order of their keys. */
+  public List<S3Object> list() throws BucketException, InterruptedException {
     ListObjectsV2Request.Builder request =
         ListObjectsV2Request.builder()
             .bucket(settings.bucket())
-            .prefix(settings.fullKey(settings.keyPrefix()))
-            .startAfter(after.isEmpty() ? null : settings.fullKey(after));
+            .prefix(settings.fullKey(settings.keyPrefix()));
     List<S3Object> objects = new ArrayList<>();
     ListObjectsV2Response page;
     do {

@@ -236,7 +236,7 @@ final class AuditTest {
   /** For example, the function has no permission to add it. */
   @Test
   void snapshotWithoutTheTagThatItNeedsIsReported() throws Exception {
-    for (int day : List.of(7, 8, 9)) {
+    for (int day : List.of(5, 8, 9)) {
       snapshots.add(NOW.plus(Duration.ofDays(day)));
     }
     snapshots.supersede(time("20261104T050000Z"), Tier.HOURLY);

@@ -18,16 +18,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.audit.DailyAudit;
 import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.s3.FakeBucket;
 import vaultsnapshot.template.ExampleStack;
 
 /**
  * Plays backups with a clock that the test sets. S3 applies the template's lifecycle rules at each
- * midnight. No snapshot may disappear before its time.
+ * midnight. No snapshot may disappear before its time, and the audit at each noon may raise no
+ * false alarm.
  */
 final class BackupHistory {
-  private static final Duration DAY = Duration.ofDays(1);
+  private static final Duration HALF_DAY = Duration.ofHours(12);
 
   /** The rules of the template for each value of RetentionDays. */
   private static final Map<String, Map<String, Integer>> RULES = new HashMap<>();
@@ -48,6 +50,11 @@ final class BackupHistory {
   final Set<String> expiring = new HashSet<>();
 
   private int cluster;
+
+  private final DailyAudit audit = new DailyAudit();
+
+  /** Whether S3 has refused tags. Then the audit is right to miss some. */
+  private boolean tagsWereRefused;
 
   /** A snapshot that the bucket contains or contained. */
   record Stored(SnapshotName name, Instant at, int cluster) {
@@ -70,7 +77,7 @@ final class BackupHistory {
             retentionDays, days -> ExampleStack.with(Map.of("RetentionDays", days)).expirations());
   }
 
-  void changeCluster() {
+  void changeCluster() throws IOException, InterruptedException {
     pass(Duration.ofHours(6));
     cluster++;
   }
@@ -104,6 +111,7 @@ final class BackupHistory {
           .tagDue();
     } catch (IOException refused) {
       assertThat(faults).as(refused.toString()).isTrue();
+      tagsWereRefused = true;
     }
     bucket.tagged.forEach(this::requireUnpromised);
     expiring.addAll(bucket.tagged);
@@ -129,15 +137,22 @@ final class BackupHistory {
   }
 
   /** Lets time pass. */
-  void pass(Duration duration) {
+  void pass(Duration duration) throws IOException, InterruptedException {
     Instant end = now.plus(duration);
-    Instant midnight = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
-    for (; !midnight.isAfter(end); midnight = midnight.plus(DAY)) {
-      now = midnight;
-      // Earlier versions tagged the others.
-      bucket.expire(midnight).stream()
-          .filter(key -> !expiring.contains(key))
-          .forEach(this::requireUnpromised);
+    for (now = now.truncatedTo(ChronoUnit.HALF_DAYS).plus(HALF_DAY);
+        !now.isAfter(end);
+        now = now.plus(HALF_DAY)) {
+      if (now.equals(now.truncatedTo(ChronoUnit.DAYS))) {
+        // Earlier versions tagged the others.
+        bucket.expire(now).stream()
+            .filter(key -> !expiring.contains(key))
+            .forEach(this::requireUnpromised);
+      } else if (!withoutRetentionDays) {
+        assertThat(audit.run(bucket.catalog(FakeBucket.settings(settings)), now))
+            .as("the audit at %s, RetentionDays %s", now, settings)
+            .filteredOn(problem -> !(tagsWereRefused && problem.contains("should have expired")))
+            .isEmpty();
+      }
     }
     now = end;
   }

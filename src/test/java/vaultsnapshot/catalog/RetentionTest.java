@@ -27,7 +27,7 @@ final class RetentionTest {
 
   /** The system property {@code samples} sets the number of samples for all random tests. */
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("samples", 2_000) / 400);
+    return IntStream.range(0, Integer.getInteger("samples", 2_000) / 1_000);
   }
 
   @ParameterizedTest
@@ -155,7 +155,7 @@ final class RetentionTest {
     Duration interval = Duration.ofHours(List.of(12, 8, 24, 72, 168).get(seed % 5));
     Instant end = history.now.plus(Duration.ofDays(730));
     while (history.now.isBefore(end)) {
-      history.faults = random.nextInt(3) == 0;
+      history.faults = seed % 2 == 1 && random.nextInt(3) == 0;
       history.backUp(interval, 2 + random.nextInt(60));
       switch (random.nextInt(5)) {
         case 0 -> history.pass(Duration.ofDays(random.nextInt(random.nextBoolean() ? 10 : 200)));

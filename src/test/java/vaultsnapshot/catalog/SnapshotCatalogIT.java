@@ -213,7 +213,7 @@ final class SnapshotCatalogIT {
     assertThat(listed)
         .extracting(one -> one.name().scheduledAt())
         .isSortedAccordingTo(Comparator.reverseOrder());
-    assertThat(catalog.listSince(first.plus(Duration.ofHours(1_090)))).hasSize(10);
+    assertThat(catalog.since(first.plus(Duration.ofHours(1_090)), catalog.list())).hasSize(10);
   }
 
   @Test

@@ -171,13 +171,6 @@ final class SnapshotCatalogTest {
   }
 
   @Test
-  void listingStartsADayBeforeTheGivenTime() throws Exception {
-    catalog.listSince(Instant.parse("2026-11-21T02:00:00Z"));
-    assertThat(bucket.received(LIST).getFirst().getUrl().queryParameter("start-after"))
-        .isEqualTo("prod/20261120T020000Z");
-  }
-
-  @Test
   void receiptIsStoredWithOneRequest() throws Exception {
     catalog.putReceipt(NAME, "{\"a\":1}");
     assertThat(bucket.content(RECEIPT)).isEqualTo(CONTENT);
@@ -336,7 +329,7 @@ final class SnapshotCatalogTest {
   @Test
   void untrustedCertificateIsPermanent() {
     try (S3Client distrusting = bucket.client(Apache5HttpClient.builder())) {
-      assertThatThrownBy(() -> bucket(distrusting).list(""))
+      assertThatThrownBy(() -> bucket(distrusting).list())
           .is(PERMANENT)
           .hasMessageContainingAll(
               "the S3 endpoint's certificate isn't trusted (", "PKIX", "Check AWS_ENDPOINT_URL_S3");
@@ -347,7 +340,7 @@ final class SnapshotCatalogTest {
   void refusedConnectionIsRetryable() {
     try (S3Client client = bucket.client(Apache5HttpClient.builder())) {
       bucket.close();
-      assertThatThrownBy(() -> bucket(client).list(""))
+      assertThatThrownBy(() -> bucket(client).list())
           .is(TEMPORARY)
           .hasMessageContaining("Connection refused")
           .hasMessageNotContaining("host name can't be resolved");

@@ -69,7 +69,7 @@ final class SnapshotLookupTest {
         .as("the time in its name")
         .contains("prod/20261122T010000Z.snap");
     assertThat(newestAt("2026-11-22T00:59:59Z")).isEmpty();
-    assertThat(catalog.listSince(Instant.parse("2026-11-22T05:00:00Z")))
+    assertThat(catalog.since(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
     assertThat(
@@ -141,6 +141,20 @@ final class SnapshotLookupTest {
     bucket.header("prod/20261122T010000Z.snap", "x-amz-storage-class", "GLACIER");
     bucket.refusing(9, FakeBucket.GET, 403, "InvalidObjectState");
     assertThat(page().getFirst().unverifiedReason()).contains("archived in GLACIER");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"until-2026-11-02, 2027-12-06", "daily, 2027-12-06", "until-2030-01-01, 2030-01-02"})
+  void listShowsTheLaterOfTierAndTag(String tag, String end) throws Exception {
+    for (int day = 1; day <= 5; day++) {
+      bucket.put(
+          "prod/2026110" + day + "T010000Z.snap", CONTENT, Map.of("retention-days", "2,14,60,400"));
+    }
+    assertThat(page().stream().flatMap(entry -> entry.retention().stream()))
+        .containsExactly("weekly", "monthly");
+
+    bucket.tag("prod/20261101T010000Z.snap", Map.of("retention", tag));
+    assertThat(page().getLast().keptUntil().orElseThrow()).asString().startsWith(end);
   }
 
   private void storeFrom(String cluster, String... stamps) {

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.iam.GuardedAws;
 import vaultsnapshot.iam.Policies;
@@ -51,6 +53,7 @@ final class DeployIT {
               stack.aws(),
               Policies.of(stack.resolvedTemplate(), name + "Role"),
               stack.resolvedTemplate().arn("Key"));
+      guard.backdateListings();
       GUARDS.put(name, guard);
       stack.host().connect(stack.physicalId(name + "Function"), guard::connect);
     }
@@ -74,15 +77,7 @@ final class DeployIT {
   void functionsNeedExactlyTheTemplatesPermissions() {
     JsonObject check = stack.invoke("SnapshotFunction", "{\"detail\": {\"action\": \"check\"}}");
     assertThat(check.get("passed").getAsBoolean()).as(check.toString()).isTrue();
-    // The oldest of four is superseded. Two backups in the same second share a name.
-    Waiting.until(
-        "a tag for a superseded snapshot",
-        LIMIT,
-        () -> {
-          stack.invoke("SnapshotFunction", "{}");
-          return GUARDS.values().stream()
-              .anyMatch(guard -> guard.used().contains("s3:PutObjectTagging"));
-        });
+    checkThatOldSnapshotsAreTagged();
     stack.invoke("AuditFunction", "{\"detail\": {\"action\": \"age\"}}");
     stack.invoke("AuditFunction", "{\"detail\": {\"action\": \"audit\"}}");
 
@@ -125,7 +120,7 @@ final class DeployIT {
         "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
             + stack.physicalId("ClusterTooOldAlarm"));
     assertThat(stack.aws("sqs receive-message --wait-time-seconds 20 --queue-url " + queue))
-        .contains("The newest snapshot of prod is older than 3 hours");
+        .contains("The newest scheduled snapshot of prod is older than 3 hours");
   }
 
   private static List<String> keys() {
@@ -137,5 +132,29 @@ final class DeployIT {
         .stream()
         .map(S3Object::key)
         .toList();
+  }
+
+  private static void checkThatOldSnapshotsAreTagged() {
+    String bucket = stack.physicalId("Bucket");
+    String key = stack.invoke("SnapshotFunction", "{}").get("key").getAsString();
+    List<String> old =
+        IntStream.range(0, 4).mapToObj("prod/20200101T0%d0000Z.snap"::formatted).toList();
+    S3Client s3 = stack.aws().s3();
+    for (String copy : old) {
+      s3.copyObject(request ->
+          request
+              .sourceBucket(bucket)
+              .sourceKey(key)
+              .destinationBucket(bucket)
+              .destinationKey(copy));
+    }
+
+    stack.invoke("SnapshotFunction", "{}");
+
+    assertThat(List.of(old.getFirst(), old.getLast()))
+        .as("the last one before the pause stays")
+        .map(copy ->
+            s3.getObjectTagging(request -> request.bucket(bucket).key(copy)).tagSet().toString())
+        .containsExactly("[Tag(Key=retention, Value=hourly)]", "[]");
   }
 }

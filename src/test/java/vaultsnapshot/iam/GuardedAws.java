@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import mockwebserver3.RecordedRequest;
+import okio.Buffer;
 import vaultsnapshot.fakes.FaultProxy;
+import vaultsnapshot.fakes.LoopbackServer;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.function.FunctionOptions;
 import vaultsnapshot.s3.FakeBucket;
@@ -46,6 +48,26 @@ public final class GuardedAws implements AutoCloseable {
         .using(aws)
         .withVariables(
             Map.of("AWS_ENDPOINT_URL_S3", address, "AWS_ENDPOINT_URL_SECRETS_MANAGER", address));
+  }
+
+  /**
+   * Lets listings say that objects were stored at the time in their key. S3's clock can't be set.
+   */
+  public void backdateListings() {
+    proxy.fault(
+        Integer.MAX_VALUE,
+        request -> request.getTarget().contains("list-type"),
+        request -> {
+          Buffer listing = new Buffer();
+          proxy.forward(request).getBody().writeTo(listing);
+          return LoopbackServer.text(
+              200,
+              listing
+                  .readUtf8()
+                  .replaceAll(
+                      "(<Key>[^<]*(\\d{4})(..)(..T..)(..)(..)Z.*?<LastModified>)[^<]*",
+                      "$1$2-$3-$4:$5:$6Z"));
+        });
   }
 
   /** Returns all actions that were allowed so far. */

@@ -164,24 +164,6 @@ final class BackupIT {
   }
 
   @Test
-  void supersededSnapshotsGetTheTagThatLetsThemExpire() {
-    FunctionSetup own = FunctionSetup.create(cluster.secret());
-    try (RunningFunction backups = own.start()) {
-      String key = text(backups.answer(Events.scheduledAt(Instant.now())), "key");
-      for (int hours : List.of(0, 6, 24, 96, 102, 108)) {
-        own.copy(key, NEW_YEAR.plus(hours, ChronoUnit.HOURS));
-      }
-      backups.answer(Events.scheduledAt(Instant.now().plusSeconds(1)));
-    }
-    assertThat(tier(own, 0)).isEqualTo("monthly");
-    assertThat(tier(own, 6)).isEqualTo("hourly");
-    assertThat(tier(own, 24)).isEqualTo("daily");
-    assertThat(tier(own, 96)).isEqualTo("weekly");
-    assertThat(tier(own, 102)).isEqualTo("hourly");
-    assertThat(tier(own, 108)).isEqualTo("none");
-  }
-
-  @Test
   void wrongEventIsRefusedWithTheKeysThatExist() {
     assertThat(function.failure("{\"detail\": {\"lable\": \"typo\"}}"))
         .contains("lable", "action", "label");
@@ -205,11 +187,6 @@ final class BackupIT {
       assertThat(lines).anyMatch(line -> line.contains("\"stored\""));
       assertThat(logging.process().outputText()).doesNotContain(text(secret, "secret_id"));
     }
-  }
-
-  private static String tier(FunctionSetup deployment, int hours) {
-    String key = FunctionSetup.key(Events.stamp(NEW_YEAR.plus(hours, ChronoUnit.HOURS)) + ".snap");
-    return deployment.tags(key).getOrDefault("retention", "none");
   }
 
   private static String text(JsonObject object, String name) {
