@@ -18,7 +18,7 @@ sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
 sys.path.insert(0, str(ROOT / "tools"))
 
-from local import INSTALL_FOLDER, console, docker, jdk, pinned_jdk  # noqa: E402
+from local import INSTALL_FOLDER, console, docker, jdk, pinned_jdk, pinned_libraries  # noqa: E402
 
 
 class ScriptsTest(unittest.TestCase):
@@ -140,6 +140,12 @@ class ScriptsTest(unittest.TestCase):
         unpacked.mkdir()
         with self.assertRaisesRegex(console.ScriptError, "Don't use it"):
             pinned_jdk.unpack(unpacked, pins)
+
+    def test_release_refuses_a_library_with_another_hash(self):
+        jar = self.folder / pinned_libraries.PINS.read_text().split()[-1]
+        jar.write_text("not the pinned library")
+        with self.assertRaisesRegex(console.ScriptError, f"(?s)don't use them.*{jar.name}"):
+            pinned_libraries.check([jar])
 
     def test_badly_formatted_code(self):
         project = self.copy_project()

@@ -1,0 +1,33 @@
+"""Compares the libraries in the release archives with their hashes in this repository.
+
+Maven only compares a download with a hash from the same server.
+"""
+
+import hashlib
+import pathlib
+import re
+
+from . import java_runtime, jdk, program
+from .console import ScriptError
+
+PINS = program.ROOT / "tools/requirements/libraries.txt"
+
+
+def find_shipped():
+    """Returns the jars from which Maven builds the function and the command."""
+    listing = program.TARGET / "libraries"
+    java_runtime.call(["mvn", "-B", "-q", "dependency:list", "-DoutputAbsoluteArtifactFilename", f"-DoutputFile={listing}"],
+                      cwd=program.ROOT, env=program.without_credentials(jdk.environment()))
+    jars = re.findall(r":(?:compile|runtime|provided):(/.*\.jar)", listing.read_text())
+    if not jars:
+        raise ScriptError(f"The libraries can't be checked, because Maven listed none in {listing}.")
+    return [pathlib.Path(jar) for jar in jars]
+
+
+def check(jars):
+    pinned = PINS.read_text().splitlines()
+    found = [f"{hashlib.sha256(jar.read_bytes()).hexdigest()}  {jar.name}" for jar in jars]
+    unknown = [line for line in found if line not in pinned]
+    if unknown:
+        raise ScriptError("These libraries aren't the pinned ones. If you changed their versions in pom.xml, replace their "
+                          f"lines in {PINS}. Otherwise, don't use them:\n" + "\n".join(unknown))
