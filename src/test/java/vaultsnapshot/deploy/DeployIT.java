@@ -3,6 +3,8 @@ package vaultsnapshot.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,11 +15,17 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.docs.Shell;
 import vaultsnapshot.iam.GuardedAws;
 import vaultsnapshot.iam.Policies;
+import vaultsnapshot.local.InstalledTools;
+import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.Waiting;
 
 /** The deployed stack backs up on schedule, needs all of its permissions, and alerts. */
@@ -121,6 +129,47 @@ final class DeployIT {
             + stack.physicalId("ClusterTooOldAlarm"));
     assertThat(stack.aws("sqs receive-message --wait-time-seconds 20 --queue-url " + queue))
         .contains("The newest scheduled snapshot of prod is older than 3 hours");
+  }
+
+  /** The second shell installs again what the first one has uninstalled. */
+  @Test
+  @Tag("vault")
+  void documentedCommandsWork(@TempDir Path folder) throws Exception {
+    Page install = Page.read("docs/install.md");
+    Page operations = Page.read("docs/operations.md");
+    String storeLogin = install.section("2.").commands();
+    String commands =
+        String.join(
+            "",
+            Shell.awsCli(stack.aws()),
+            "vault() { '%s' \"$@\"; }\n".formatted(InstalledTools.openBao()),
+            // The stack is already deployed, and the other tests need it and its secret.
+            "sam() { :; }\nSTACK=another\n",
+            install.section("1.").commands(),
+            storeLogin,
+            storeLogin.substring(0, storeLogin.indexOf("aws secretsmanager")),
+            operations.section("Replace the login").commands(),
+            install.section("Upgrade and uninstall").commands(),
+            "vault auth disable approle\n",
+            operations.section("Variables").commands(),
+            operations.section("Take a backup by hand").commands(),
+            "jq . answer.json\n",
+            install.section("4.").commands(),
+            install.section("5.").commands());
+    Files.createSymbolicLink(
+        folder.resolve("events"), InstalledTools.projectFolder().resolve("events"));
+    try (LocalCluster cluster = LocalCluster.start(1)) {
+      cluster.ca().writePem(folder.resolve("vault-ca.pem"));
+      Map<String, String> environment = new HashMap<>(stack.aws().environment());
+      environment.put("VAULT_ADDR", cluster.vaultAddress());
+      environment.put("VAULT_CACERT", "vault-ca.pem");
+      environment.put("VAULT_TOKEN", cluster.keys().rootToken());
+      for (Shell shell : Shell.values()) {
+        assertThat(shell.type(commands, folder, environment))
+            .contains("-before-upgrade.snap", "\"checked\"", "-by-hand.snap")
+            .doesNotContain("FunctionError");
+      }
+    }
   }
 
   private static List<String> keys() {

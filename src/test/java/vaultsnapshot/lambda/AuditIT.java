@@ -3,6 +3,7 @@ package vaultsnapshot.lambda;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,14 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Tag;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.docs.Shell;
+import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.template.ExampleStack;
 
 /** The packaged audit function checks snapshots that real runs stored. */
 final class AuditIT {
+  @TempDir private Path folder;
+
   @Test
   void problemsAreReportedAndNothingIsChanged() {
     Instant newest = Instant.now().minus(Duration.ofHours(2)).truncatedTo(ChronoUnit.SECONDS);
@@ -72,17 +79,18 @@ final class AuditIT {
           .contains("Something deleted the whole folder");
       assertThat(auditor.metrics().get("NewAuditProblems").getAsInt()).isPositive();
     }
-    OperationsGuide.read()
-        .command("PREFIX=")
-        .run(deployment.bucket(), "production/20261122", keys.getFirst().replaceFirst("-.*", ""));
+    follow(
+        "Bring back",
+        deployment.bucket(),
+        "production/20261122",
+        keys.getFirst().replaceFirst("-.*", ""));
     assertThat(deployment.keys()).containsAll(keys);
     assertThat(deployment.tags(keys.getFirst())).containsEntry("retention", "until-2028-12-31");
-    OperationsGuide.read()
-        .command("for type in")
-        .run(
-            deployment.bucket(),
-            "production/20261122T020000Z",
-            keys.getFirst().replaceFirst("\\.json$", ""));
+    follow(
+        "Keep a snapshot",
+        deployment.bucket(),
+        "production/20261122T020000Z",
+        keys.getFirst().replaceFirst("\\.json$", ""));
     assertThat(keys)
         .allSatisfy(key -> assertThat(deployment.tags(key)).containsEntry("retention", "kept"));
   }
@@ -134,5 +142,16 @@ final class AuditIT {
 
   private static S3Client s3() {
     return FunctionSetup.aws().s3();
+  }
+
+  /** Types a section's commands with another key than the example's. */
+  private void follow(String heading, String bucket, String exampleKey, String key)
+      throws Exception {
+    String commands = Page.read("docs/operations.md").section(heading).commands();
+    LocalAws aws = FunctionSetup.aws();
+    Shell.BASH.type(
+        Shell.awsCli(aws) + "BUCKET=" + bucket + "\n" + commands.replace(exampleKey, key),
+        folder,
+        aws.environment());
   }
 }

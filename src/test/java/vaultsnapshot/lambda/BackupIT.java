@@ -97,6 +97,8 @@ final class BackupIT {
       first.answer(Events.labelled("second"));
       own.putSecret(cluster.secret().toString());
       first.answer(Events.labelled("third"));
+      own.putSecret(copied.secret().toString());
+      first.answer(Events.labelled("turn-four"));
       assertThat(CheckAnswer.of(first).finding("bucket: folder"))
           .startsWith("Several clusters store their snapshots in prod/");
     }

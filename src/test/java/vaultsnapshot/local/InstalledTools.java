@@ -34,6 +34,10 @@ public final class InstalledTools {
     return installed("postgresql", "bin/postgres").getParent();
   }
 
+  public static Path zsh() {
+    return installed("zsh", "bin/zsh");
+  }
+
   /** Returns the Python interpreter that has LocalStack. */
   public static Path localstackPython() {
     return installed("localstack", "bin/python");

@@ -1,0 +1,41 @@
+package vaultsnapshot.docs;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.local.InstalledTools;
+
+/** A user document, or one section of it. */
+public record Page(String text) {
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```(\\w*)\\n(.*?)^ *```$");
+
+  public static Page read(String file) throws IOException {
+    return new Page(Files.readString(InstalledTools.projectFolder().resolve(file)));
+  }
+
+  /** Returns the section whose heading begins with this text. */
+  public Page section(String heading) {
+    return Stream.of(text.split("(?m)^##+ "))
+        .filter(section -> section.startsWith(heading))
+        .map(Page::new)
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("No section '" + heading + "'"));
+  }
+
+  /** Returns all commands for a shell. */
+  public String commands() {
+    return blocks("sh");
+  }
+
+  /** Returns the content of all code blocks in this language. */
+  public String blocks(String language) {
+    return BLOCK
+        .matcher(text)
+        .results()
+        .filter(block -> block.group(2).equals(language))
+        .map(block -> block.group(3).replaceAll("(?m)^" + block.group(1), ""))
+        .collect(Collectors.joining());
+  }
+}

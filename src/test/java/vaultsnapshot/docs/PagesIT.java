@@ -1,0 +1,56 @@
+package vaultsnapshot.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.local.InstalledTools;
+
+/**
+ * All commands of the user documents mean the same in bash and zsh, and each page sets the
+ * variables that it uses. DeployIT, AuditIT and the drill run them with real programs.
+ */
+@Tag("vault")
+final class PagesIT {
+  /** Programs only record their arguments. For zsh, a comment above a command is one, too. */
+  private static final String RECORDERS =
+"""
+record() { [ "$1" = '#' ] || echo "$(printf '[%s]' "$@")" >> ~/calls; [ -t 0 ] || /bin/cat > /dev/null; echo output; }
+command_not_found_handle() { record "$@"; }
+command_not_found_handler() { record "$@"; }
+for name in ./vault-snapshot cd source; do eval "$name() { record $name \\"\\$@\\"; }"; done
+alias sleep='break; :'
+PATH=/nonexistent
+""";
+
+  static Stream<String> pages() throws IOException {
+    try (Stream<Path> files = Files.list(InstalledTools.projectFolder().resolve("docs"))) {
+      List<String> pages = files.map(file -> "docs/" + file.getFileName()).toList();
+      return Stream.concat(Stream.of("README.md"), pages.stream())
+          .filter(page -> page.endsWith(".md") && !page.equals("docs/design.md"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void programsGetTheSameArgumentsInBothShells(String page, @TempDir Path folder) throws Exception {
+    String commands = Page.read(page).commands();
+    assertThat(calls(Shell.ZSH, commands, folder))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(calls(Shell.BASH, commands, folder));
+  }
+
+  private static List<String> calls(Shell shell, String commands, Path folder) throws Exception {
+    Path calls = Files.writeString(folder.resolve("calls"), "");
+    shell.type(RECORDERS + commands, folder, Map.of());
+    return Files.readAllLines(calls);
+  }
+}
