@@ -591,6 +591,9 @@
             <version>${surefire.version}</version>
             <configuration>
               <trimStackTrace>false</trimStackTrace>
+              <!-- The tests mostly wait for elections. The optimising compiler would only take time from the servers. -->
+              <forkCount>3</forkCount>
+              <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
               <systemPropertyVariables>
                 <lambda.jvm.flags>${lambda.jvm.flags}</lambda.jvm.flags>
               </systemPropertyVariables>

@@ -15,6 +15,7 @@ import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.config.VaultVariables;
+import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotOrigin;
@@ -102,7 +103,7 @@ final class RestoreCommand implements Callable<Integer> {
       SnapshotMeta meta = snapshot.verify(context, origin).meta();
       RestorePlan plan = new RestorePlan(target, snapshot.clusterId(), meta, origin, newCluster);
       plan.requirePossible();
-      if (plan.needsRewriting() || isCopy(snapshot, plan)) {
+      if (plan.needsRewriting() || canRewriteWithKms(plan) || isCopy(snapshot, plan)) {
         restoreRewritten(cluster, snapshot, plan);
       } else {
         Restore.Upload upload =
@@ -127,10 +128,20 @@ final class RestoreCommand implements Callable<Integer> {
     return new VaultClient(settings, Deadlines.transfer());
   }
 
+  /**
+   * A cluster with the same KMS key would take the snapshot as it is, but lose its root tokens.
+   * That remains the way for users who may not use the key.
+   */
+  private boolean canRewriteWithKms(RestorePlan plan) {
+    return !newCluster
+        && plan.source() != RestorePlan.Source.TARGET
+        && new KmsSealKey(context.err()).opens(plan.origin().seal());
+  }
+
   /** Asks for all keys before the questions whose answers appear on the screen. */
   private void restoreRewritten(VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan)
       throws IOException, InterruptedException {
-    if (isUndecided(plan) && !context.terminal()) {
+    if (plan.needsRewriting() && isUndecided(plan) && !context.terminal()) {
       throw HostConfirmation.refused(
           "--copy or --move",
           "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"

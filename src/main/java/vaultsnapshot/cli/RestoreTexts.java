@@ -109,8 +109,14 @@ final class RestoreTexts {
   /** Warns of differences between the servers that the command can't name one by one. */
   private static String otherServer(RestorePlan plan, Replacement replacement) {
     if (replacement instanceof PlainRestore) {
-      return plan.changesProduct()
-          ? "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead."
+      if (plan.changesProduct()) {
+        return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
+      }
+      // The snapshot names its active node, which tells standbys that they aren't its members.
+      return plan.source() != RestorePlan.Source.TARGET
+              && !plan.target().openBao()
+              && plan.target().addresses().size() > 1
+          ? "If the snapshot's nodes still run, stop them or add --copy. Otherwise, this cluster's standbys contact them, and then leave this cluster."
           : "";
     }
     if (!plan.target().plugins().isKnown()) {
@@ -159,7 +165,7 @@ final class RestoreTexts {
             ? "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore."
             : "The snapshot comes from another cluster.";
     return why
-        + " The command rewrites the snapshot, so that this cluster keeps its present unseal keys and root tokens. This needs the unseal keys of both. If they are the same, you enter them once.";
+        + " The command rewrites the snapshot, so that this cluster keeps its present keys and root tokens. This needs the unseal keys or KMS keys of both.";
   }
 
   private static String age(Instant time) {

@@ -2,6 +2,7 @@ package vaultsnapshot.contents;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.Arrays;
 import software.amazon.awssdk.arns.Arn;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -36,6 +37,19 @@ public record KmsSealKey(PrintStream err) implements SealKeyUnwrapper {
                   keyArn,
                   keyArn.contains(":key/mrk-") ? ", or set AWS_REGION to a replica's Region" : ""),
           failure);
+    }
+  }
+
+  /** Returns whether the user's AWS credentials can decrypt snapshots with this seal. */
+  public boolean opens(Seal seal) {
+    if (!seal.type().equals("awskms") || seal.keyId().isEmpty()) {
+      return false;
+    }
+    try {
+      Arrays.fill(new SealedMessage(seal.rootKeyBytes()).unwrapKey(this), (byte) 0);
+      return true;
+    } catch (IOException denied) {
+      return false;
     }
   }
 

@@ -30,6 +30,12 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
   }
 
+  byte[] rootKeyBytes() {
+    byte[] bytes = new byte[rootKey.remaining()];
+    rootKey.duplicate().get(bytes);
+    return bytes;
+  }
+
   private String stableKeyId() {
     return switch (type) {
       // The replicas of a multi-Region key have the same ID.

@@ -20,6 +20,7 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -32,6 +33,7 @@ import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCluster;
 
 /** Runs the packaged command line with a real OpenBao and a local S3. */
+@Tag("both-products")
 final class CommandLineIT {
   private static final String VAULT = "src/test/resources/vault-1.21.4/snapshot.snap";
 

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -38,6 +39,7 @@ import vaultsnapshot.local.TcpListener;
 import vaultsnapshot.local.Waiting;
 
 /** Opens a snapshot in a temporary server while its cluster runs. */
+@Tag("both-products")
 final class OpenIT {
   private static final String OWN_TOKEN = "token-of-the-own-cluster";
   private static final Duration LIMIT = Duration.ofMinutes(1);

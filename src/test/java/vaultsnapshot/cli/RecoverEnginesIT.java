@@ -27,6 +27,7 @@ import vaultsnapshot.local.Waiting;
 import vaultsnapshot.text.Json;
 
 /** Loses keys, CAs, policies, engines and namespaces of a real cluster, and recovers them. */
+@Tag("both-products")
 final class RecoverEnginesIT {
   @TempDir private static Path folder;
   private static LocalCluster openBao;

@@ -16,11 +16,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.fakes.RefusingPort;
 import vaultsnapshot.local.BaoAnswer;
 import vaultsnapshot.local.BaoSetup;
 import vaultsnapshot.local.KvStore;
@@ -35,6 +37,7 @@ import vaultsnapshot.local.Waiting;
  * Restores snapshots into right and wrong clusters. The tests leave the data of both clusters as it
  * was.
  */
+@Tag("both-products")
 final class RestoreIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String HOST = "127.0.0.1";
@@ -104,6 +107,32 @@ final class RestoreIT {
     assertThat(keys()).as("no backup of production in staging's folder").isEqualTo(stored);
   }
 
+  @Test
+  void sameKeyNeedsNoPermissionToUseIt() throws IOException {
+    try (RefusingPort kms = new RefusingPort()) {
+      Map<String, String> variables =
+          Map.of(
+              "AWS_ENDPOINT_URL_KMS",
+              kms.address().toString(),
+              "VAULT_ADDR",
+              production.vaultAddress(),
+              "VAULT_CACERT",
+              production.ca().writePem(folder.resolve("ca.pem")).toString(),
+              "VAULT_TOKEN",
+              production.keys().rootToken());
+      String plan =
+          new CommandLineProcess(folder, variables)
+              .run("restore", stagingSnapshot.toString())
+              .out();
+      assertThat(plan).contains("replace this cluster's own, also its root tokens");
+      assertThat(plan.contains("standbys contact them"))
+          .isEqualTo(Product.chosen() == Product.VAULT);
+    }
+  }
+
+  /**
+   * Staging still runs. If the snapshot wasn't rewritten, Vault's standbys would leave production.
+   */
   @Test
   void restoreOfAnotherClusterCanBeUndone() {
     Result done =

@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -39,6 +40,7 @@ import vaultsnapshot.local.SampleData;
 import vaultsnapshot.local.Waiting;
 
 /** Clusters take snapshots of clusters with other unseal keys, and keep their own keys. */
+@Tag("both-products")
 final class RewrittenRestoreIT {
   private static final Map<String, String> VALUE = Map.of("value", "original");
 

@@ -1,9 +1,11 @@
 package vaultsnapshot.drill;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.local.LocalAws;
 
 /** Every command of docs/restore.md works. */
+@Tag("both-products")
 final class DrillIT {
   @Test
   void everySectionBringsTheClusterBack() throws Exception {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
@@ -28,6 +29,7 @@ import vaultsnapshot.local.function.OutputLine;
 import vaultsnapshot.text.Json;
 
 /** Backups by the packaged function in AWS's runtime client, of a real OpenBao into a real S3. */
+@Tag("both-products")
 final class BackupIT {
   private static final Instant NEW_YEAR = Instant.parse("2026-01-01T02:00:00Z");
 

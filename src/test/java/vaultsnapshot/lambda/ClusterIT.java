@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import vaultsnapshot.local.LocalCluster;
@@ -28,6 +29,7 @@ import vaultsnapshot.text.Json;
  * even after they were removed from the cluster.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("both-products")
 final class ClusterIT {
   /** Bounds the search for an active node. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(15);

@@ -12,6 +12,7 @@ import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.fakes.AwsLoginBody;
 import vaultsnapshot.fakes.FakeVault;
@@ -26,6 +27,7 @@ import vaultsnapshot.text.Json;
  * Each login method works, also at another mount, and its token is revoked. OpenBao has no {@code
  * aws} method and no LDAP server is here, so these two use a fake Vault.
  */
+@Tag("both-products")
 final class LoginMethodsIT {
   private static final String SERVER_ID = "vault.example.com";
   private static final String WRONG_SERVER = "expected X-Vault-AWS-IAM-Server-ID";
