@@ -2,6 +2,7 @@ package vaultsnapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -26,6 +27,7 @@ import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.backup.RunDependencies;
 import vaultsnapshot.config.Secret;
+import vaultsnapshot.contents.Content;
 import vaultsnapshot.local.LocalCa;
 
 /** Checks that no {@code toString} method reveals a secret. */
@@ -44,6 +46,7 @@ final class ToStringTest {
           Map.entry(int.class, 200),
           Map.entry(Integer.class, 200),
           Map.entry(long.class, 1L),
+          Map.entry(Long.class, 1L),
           Map.entry(boolean.class, true),
           Map.entry(URI.class, URI.create("https://vault.example.com:8200")),
           Map.entry(Duration.class, Duration.ofSeconds(1)),
@@ -154,6 +157,7 @@ final class ToStringTest {
     return switch (((Class<?>) generic.getRawType()).getSimpleName()) {
       case "Optional" -> Optional.of(sample(arguments[0]));
       case "List" -> List.of(sample(arguments[0]));
+      case "Content" -> (Content<String>) () -> CANARY;
       case "Map" -> Map.of("key", sample(arguments[1]));
       default -> throw new AssertionError("Add a sample for " + type);
     };
@@ -177,7 +181,11 @@ final class ToStringTest {
     if (type.isRecord()) {
       return create(type);
     }
-    if (type.equals(JsonObject.class)) {
+    if (CLASSES.contains(type)) {
+      // The other test shows that such a class prints only its name.
+      return null;
+    }
+    if (JsonElement.class.isAssignableFrom(type)) {
       JsonObject json = new JsonObject();
       json.addProperty("secret", CANARY);
       return json;

@@ -94,7 +94,8 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
     return backUpToFile(cluster).toString();
   }
 
-  private Path backUpToFile(VaultSession cluster) throws IOException, InterruptedException {
+  /** Creates an empty file for a backup in the working directory. */
+  static Path createFile(CommandContext context) throws IOException {
     Instant now = context.clock().instant();
     Path file =
         Path.of(SnapshotName.stamp(now) + "-" + SnapshotSelector.BEFORE_RESTORE + ".snap")
@@ -108,6 +109,11 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
               .formatted(file),
           refused);
     }
+    return file;
+  }
+
+  private Path backUpToFile(VaultSession cluster) throws IOException, InterruptedException {
+    Path file = createFile(context);
     try (OutputStream out = Files.newOutputStream(file)) {
       download(context, cluster, out);
     }

@@ -43,9 +43,10 @@ import vaultsnapshot.vault.discovery.SealStatus;
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
-    header = "Write secrets, keys or policies from a snapshot back to Vault.",
+    abbreviateSynopsis = true,
+    header = "Bring secrets, keys, policies or engines back from a snapshot.",
     description =
-        "The command shows what will change, and asks before it writes. You need VAULT_ADDR, the token of 'vault login' or VAULT_TOKEN, and the unseal keys that were valid when the snapshot was taken. See docs/recover.md.")
+        "The command shows what will change, and asks first. You need VAULT_ADDR, a token, and the unseal keys from the snapshot's time. See docs/recover.md.")
 final class RecoverCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -60,7 +61,8 @@ final class RecoverCommand implements Callable<Integer> {
         "secret/app/            a folder, or an engine",
         "transit/keys/payments  a transit key",
         "pki/                   CAs, roles and settings",
-        "sys/policies/acl/apps  a policy"
+        "sys/policies/acl/apps  a policy",
+        "auth/userpass/         a whole login method"
       })
   private List<String> paths = List.of();
 
@@ -87,6 +89,14 @@ final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--overwrite", description = "Also replace values that Vault would lose.")
   private boolean overwrite;
 
+  @Option(names = "--whole", description = "Recover all of a disabled engine, with a pause.")
+  private boolean whole;
+
+  @Mixin private final WholeMounts wholeMounts;
+
+  /** With {@code --whole}, these open all snapshots. */
+  private Optional<OpenSnapshot> presentKeys = Optional.empty();
+
   /** The keys that opened the last snapshot. */
   private List<byte[]> unsealKeys = List.of();
 
@@ -98,6 +108,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   RecoverCommand(CommandContext context) {
     this.context = context;
+    this.wholeMounts = new WholeMounts(context);
   }
 
   @Override
@@ -122,16 +133,21 @@ final class RecoverCommand implements Callable<Integer> {
               paths.stream().map(path -> Selection.of(path, target)).toList(),
               excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList(),
               version,
-              overwrite);
+              overwrite,
+              whole);
       request.checkToken();
-      return recover(request, cluster, address) ? ExitCode.SUCCESS : ExitCode.FAILED;
+      if (whole) {
+        presentKeys = Optional.of(wholeMounts.presentKeys(vault));
+      }
+      return recover(request, cluster, vault) ? ExitCode.SUCCESS : ExitCode.FAILED;
     } finally {
+      presentKeys.ifPresent(OpenSnapshot::close);
       unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
     }
   }
 
   /** Returns whether everything came back. */
-  private boolean recover(RecoveryRequest request, SealStatus cluster, URI address)
+  private boolean recover(RecoveryRequest request, SealStatus cluster, VaultClient vault)
       throws IOException, InterruptedException {
     List<Selection> absent;
     String location;
@@ -145,13 +161,14 @@ final class RecoverCommand implements Callable<Integer> {
         return advice.get().isUnchanged();
       }
       try (OpenSnapshot opened = unseal(file, sealed)) {
-        describeOtherCluster(opened, cluster, address).ifPresent(context.out()::println);
-        Recovery recovery = recover(request, file, opened, address);
+        describeOtherCluster(opened, cluster, vault.addresses().getFirst())
+            .ifPresent(context.out()::println);
+        Recovery recovery = recover(request, file, opened, vault);
         recovery.absent().values().forEach(context.err()::println);
         absent = List.copyOf(recovery.absent().keySet());
       }
     }
-    return (absent.isEmpty() || searchOlder(request.with(absent), location, address)) && complete;
+    return (absent.isEmpty() || searchOlder(request.with(absent), location, vault)) && complete;
   }
 
   private String namespace() {
@@ -161,6 +178,10 @@ final class RecoverCommand implements Callable<Integer> {
   /** Asks for the unseal keys only once, unless the cluster was rekeyed between the snapshots. */
   private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
       throws IOException, InterruptedException {
+    takenAt = sealed.takenAt();
+    if (presentKeys.isPresent()) {
+      return sealed.unsealWith(presentKeys.get());
+    }
     Optional<String> otherKey = KmsKeyChange.describe(context, file);
     if (otherKey.isPresent() && !isConfirmed(otherKey.get() + "\nUse this snapshot? [y/N]")) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
@@ -168,7 +189,7 @@ final class RecoverCommand implements Callable<Integer> {
     OpenSnapshot opened = SnapshotUnsealer.unseal(context, sealed, "unseal key", unsealKeys);
     unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
     unsealKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
-    takenAt = sealed.takenAt();
+
     return opened;
   }
 
@@ -177,7 +198,7 @@ final class RecoverCommand implements Callable<Integer> {
    *
    * @return whether they have all paths
    */
-  private boolean searchOlder(RecoveryRequest request, String location, URI address)
+  private boolean searchOlder(RecoveryRequest request, String location, VaultClient vault)
       throws IOException, InterruptedException {
     if (SnapshotFile.find(snapshot.argument()).isPresent()
         || SnapshotSelector.until(snapshot.argument()).isEmpty()) {
@@ -190,7 +211,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
     AtomicReference<RecoveryRequest> rest = new AtomicReference<>(request);
     older.search(key -> {
-      rest.set(rest.get().with(recoverFromOlder(rest.get(), key, address)));
+      rest.set(rest.get().with(recoverFromOlder(rest.get(), key, vault)));
       return rest.get().selections().isEmpty();
     });
     rest.get()
@@ -200,13 +221,13 @@ final class RecoverCommand implements Callable<Integer> {
   }
 
   /** Returns the paths that the snapshot doesn't have. Names it if it can't be read. */
-  private List<Selection> recoverFromOlder(RecoveryRequest request, String key, URI address)
+  private List<Selection> recoverFromOlder(RecoveryRequest request, String key, VaultClient vault)
       throws IOException, InterruptedException {
     boolean read = false;
     try (TemporarySnapshot file = TemporarySnapshot.fetch(context, key);
         OpenSnapshot opened = unseal(file, file.read())) {
       read = true;
-      return List.copyOf(recover(request, file, opened, address).absent().keySet());
+      return List.copyOf(recover(request, file, opened, vault).absent().keySet());
     } catch (ExplainedException failure) {
       if (read) {
         throw failure;
@@ -218,14 +239,22 @@ final class RecoverCommand implements Callable<Integer> {
 
   /** Shows what will change, and writes it if the user confirms that. */
   private Recovery recover(
-      RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, URI address)
+      RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, VaultClient vault)
       throws IOException, InterruptedException {
     Recovery recovery =
         request.compare(opened.namespace(namespace()), file.count("Comparing", Optional.empty()));
     file.endCount();
-    if (recovery.isEmpty()) {
-      return recovery;
+    if (!recovery.isEmpty()) {
+      write(recovery, file, vault.addresses().getFirst());
     }
+    if (!recovery.wholeMounts().isEmpty()) {
+      complete &= wholeMounts.recover(vault, opened, takenAt, recovery.wholeMounts());
+    }
+    return recovery;
+  }
+
+  private void write(Recovery recovery, TemporarySnapshot file, URI address)
+      throws IOException, InterruptedException {
     PrintStream out = context.out();
     out.println("Compared with the snapshot of %s:".formatted(takenAt));
     out.println(recovery.describe());
@@ -236,7 +265,7 @@ final class RecoverCommand implements Callable<Integer> {
       if (!isConfirmed("Write %s to %s? [y/N]".formatted(recovery.subject(), address))) {
         out.println("Nothing was changed.");
         complete = false;
-        return recovery;
+        return;
       }
       String result = recovery.write(file.count("Writing", Optional.of(recovery.size())));
       file.endCount();
@@ -246,7 +275,6 @@ final class RecoverCommand implements Callable<Integer> {
       context.err().println(recovery.unrecovered().describe());
       complete = false;
     }
-    return recovery;
   }
 
   private boolean isConfirmed(String question) throws IOException, InterruptedException {

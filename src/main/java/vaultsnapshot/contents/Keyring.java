@@ -39,6 +39,11 @@ final class Keyring implements AutoCloseable {
     Arrays.fill(json, (byte) 0);
   }
 
+  /** Creates a copy that is erased separately. */
+  Keyring(Keyring original) {
+    original.keys.forEach((term, key) -> keys.put(term, key.clone()));
+  }
+
   /** Key numbers are small, so encrypted values begin with 0. Unencrypted values are text. */
   static boolean isEncrypted(byte[] value) {
     return value.length > HEADER_BYTES && value[0] == 0;

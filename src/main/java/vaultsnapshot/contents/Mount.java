@@ -48,7 +48,7 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** Returns its plugin's place in the catalog, such as {@code auth/ldap}. */
-  String plugin() {
+  public String plugin() {
     // Before Vault 1.0, all external plugins had the type "plugin".
     String name =
         Json.object(description, "config")
@@ -81,6 +81,24 @@ public record Mount(String table, JsonObject description) {
   public boolean hasUserData() {
     // Vault 2.0 Community has an agent registry, but no way to use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(rootType());
+  }
+
+  /** Vault marks a mount before it removes it. The mark stays if it can't revoke the leases. */
+  public boolean isHalfRemoved() {
+    return Json.flag(description, "tainted").orElse(false);
+  }
+
+  /** Returns the keys of the entries that a new mount of this type writes by itself. */
+  Pattern initialEntries() {
+    return Pattern.compile(
+        switch (KvMount.engine(description)) {
+          case KvMount.V2 -> "[^/]+/(archive/metadata|policy/metadata|config|salt|upgrading)";
+          case "pki" -> "config/(legacyMigrationBundleLog|auto-tidy-last-run)";
+          case "ssh" -> "config/migrationLog";
+          case "aws" -> "config/version";
+          case "approle" -> "salt";
+          default -> "";
+        });
   }
 
   /** Returns whether it works without other systems and without a plugin. */

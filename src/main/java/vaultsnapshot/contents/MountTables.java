@@ -96,29 +96,32 @@ final class MountTables {
   }
 
   /**
-   * Returns the entries that change if {@code added} joins the tables. An empty value removes the
+   * Returns the entries that change if mounts leave and join the tables. An empty value removes the
    * entry.
-   *
-   * @param replaced what is left of it in the tables
    */
-  Map<String, Optional<byte[]>> add(Mount added, Optional<Mount> replaced) throws IOException {
-    String table = folder + added.table();
-    if (!haveVaultsForm()) {
-      Map<String, Optional<byte[]>> changes = new TreeMap<>();
-      replaced.ifPresent(
-          old -> changes.put(folder + old.table() + "/" + old.uuid(), Optional.empty()));
-      String key = table + "/" + added.uuid();
-      byte[] json = added.description().toString().getBytes(StandardCharsets.UTF_8);
-      changes.put(key, Optional.of(snapshot.keyring().encrypt(key, json)));
+  Map<String, Optional<byte[]>> replace(List<Mount> removed, List<Mount> added) throws IOException {
+    Map<String, Optional<byte[]>> changes = new TreeMap<>();
+    if (haveVaultsForm()) {
+      List<Mount> all = mounts();
+      all.removeAll(removed);
+      all.addAll(added);
+      for (String table :
+          Stream.concat(removed.stream(), added.stream()).map(Mount::table).distinct().toList()) {
+        JsonArray listed = new JsonArray();
+        all.stream()
+            .filter(mount -> mount.table().equals(table))
+            .forEach(mount -> listed.add(mount.description()));
+        changes.put(table, Optional.of(encrypt(table, table, listed)));
+      }
       return changes;
     }
-    JsonArray mounts = new JsonArray();
-    contents(table).values().stream()
-        .flatMap(MountTables::descriptions)
-        .filter(mount -> replaced.filter(old -> old.description().equals(mount)).isEmpty())
-        .forEach(mounts::add);
-    mounts.add(added.description());
-    return Map.of(table, Optional.of(encrypt(table, table, mounts)));
+    removed.forEach(old -> changes.put(folder + old.table() + "/" + old.uuid(), Optional.empty()));
+    for (Mount mount : added) {
+      String key = folder + mount.table() + "/" + mount.uuid();
+      byte[] json = mount.description().toString().getBytes(StandardCharsets.UTF_8);
+      changes.put(key, Optional.of(snapshot.keyring().encrypt(key, json)));
+    }
+    return changes;
   }
 
   private Map<String, JsonObject> contents(String table) throws IOException {

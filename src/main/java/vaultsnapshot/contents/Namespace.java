@@ -160,6 +160,19 @@ public final class Namespace {
     return read(folderOf(engine), keys);
   }
 
+  /** Returns whether users have stored nothing in an engine or login method. */
+  public boolean isEmpty(Mount mount) throws IOException {
+    String prefix = folderOf(mount);
+    try (EntryReader reader = open()) {
+      while (reader.next(prefix)) {
+        if (!mount.initialEntries().matcher(reader.key().substring(prefix.length())).matches()) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
   /** Returns the policies by their names. */
   public Map<String, JsonObject> policies() throws IOException {
     return read(folder + "sys/policy/", Pattern.compile(".+"));

@@ -21,6 +21,8 @@ import vaultsnapshot.errors.ExplainedException;
 public final class SealedSnapshot {
   static final String SEAL_CONFIG = "core/seal-config";
   static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
+  static final String OTHER_CLUSTER =
+      "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.";
 
   /** These open the other entries, or describe the cluster and its seal. */
   private static final Pattern OPENING_RECORDS =
@@ -153,17 +155,16 @@ public final class SealedSnapshot {
         new OpenSnapshot(
             archive,
             entries,
-            newer.keyring(),
-            newer.rootKeys(),
+            new Keyring(newer.keyring()),
+            newer.rootKeys().clone(),
             newer.rootKeyMessage(),
-            newer.sealKey(),
-            newer.unsealKeys());
+            newer.sealKey().clone(),
+            newer.unsealKeys().stream().map(byte[]::clone).toList());
     try {
       opened.mounts();
     } catch (DamagedArchiveException otherKeys) {
-      throw new ExplainedException(
-          "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.",
-          otherKeys);
+      opened.close();
+      throw new ExplainedException(OTHER_CLUSTER, otherKeys);
     }
     return opened;
   }

@@ -1,6 +1,7 @@
 package vaultsnapshot.recover;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.HashMap;
@@ -32,6 +33,28 @@ final class CertificateAuthorities implements Items {
   /** What happens if a certificate would live longer than its CA, by the stored number. */
   private static final List<String> NOT_AFTER = List.of("err", "truncate", "permit");
 
+  /** How a CA signs its revocation lists, by the stored number. Ed25519 has only one way. */
+  private static final Map<Long, String> SIGNATURES =
+      Map.of(
+          4L,
+          "SHA256WithRSA",
+          5L,
+          "SHA384WithRSA",
+          6L,
+          "SHA512WithRSA",
+          10L,
+          "ECDSAWithSHA256",
+          11L,
+          "ECDSAWithSHA384",
+          12L,
+          "ECDSAWithSHA512",
+          13L,
+          "SHA256WithRSAPSS",
+          14L,
+          "SHA384WithRSAPSS",
+          15L,
+          "SHA512WithRSAPSS");
+
   private final DataApi api;
   private final String engine;
   private final LiveEngine live;
@@ -42,6 +65,9 @@ final class CertificateAuthorities implements Items {
 
   /** The live engine's issuers by their certificates. */
   private final Map<String, JsonObject> liveIssuers = new ConcurrentHashMap<>();
+
+  /** Vault gives imported keys new IDs, so those without a name can't be found again. */
+  private final Set<JsonObject> importedKeys = ConcurrentHashMap.newKeySet();
 
   CertificateAuthorities(DataApi api, Namespace snapshot, Mount engine, LiveEngine live)
       throws IOException, InterruptedException {
@@ -108,14 +134,52 @@ final class CertificateAuthorities implements Items {
         receiver.accept(
             new Item(
                 engine + "key/" + name(key).orElse(id),
-                target -> api.read(target).isPresent() ? Difference.SAME : Difference.MISSING,
+                target ->
+                    importedKeys.contains(key) || api.read(target).isPresent()
+                        ? Difference.SAME
+                        : Difference.MISSING,
                 _ -> importKey(key)));
       }
     }
     for (Map.Entry<String, JsonObject> role : entries("role/").entrySet()) {
+      JsonObject wanted = role(role.getValue());
       receiver.accept(
-          new Settings(api).item(engine + "roles/" + role.getKey(), role(role.getValue())));
+          new Item(
+              engine + "roles/" + role.getKey(),
+              target -> compareRole(target, wanted),
+              target -> writeRole(target, wanted)));
     }
+  }
+
+  /** Roles need their CAs. */
+  @Override
+  public boolean areOrdered() {
+    return true;
+  }
+
+  private Difference compareRole(String target, JsonObject role)
+      throws IOException, InterruptedException {
+    return api.read(target)
+        .map(present -> Difference.ofSettings(Settings.changes(withLiveIssuer(role), present)))
+        .orElse(Difference.MISSING);
+  }
+
+  private void writeRole(String target, JsonObject role) throws IOException, InterruptedException {
+    JsonObject body = withLiveIssuer(role);
+    if (body.get("issuer_ref") instanceof JsonNull) {
+      throw new ExplainedException("Its CA is missing. Recover that first.");
+    }
+    api.write(target, body, new JsonObject());
+  }
+
+  /** A role can name its CA by an ID, and a recovered CA has a new one. A missing CA has null. */
+  private JsonObject withLiveIssuer(JsonObject role) {
+    JsonObject changed = role.deepCopy();
+    Json.text(role, "issuer_ref")
+        .map(id -> entries.get("config/issuer/" + id))
+        .map(issuer -> liveIssuers.getOrDefault(certificate(issuer), new JsonObject()))
+        .ifPresent(issuer -> changed.add("issuer_ref", issuer.get("issuer_id")));
+    return changed;
   }
 
   /** The same certificate without its key can't issue certificates, so the key is missing. */
@@ -137,13 +201,13 @@ final class CertificateAuthorities implements Items {
     JsonObject imported = api.write(live.path() + "issuers/import/bundle", bundle, bundle);
     String id = importedIssuer(imported, certificate(entry));
     String issuer = live.path() + "issuer/" + id;
-    api.write(issuer, issuerSettings(entry), new JsonObject());
+    JsonObject written = api.write(issuer, issuerSettings(entry), new JsonObject());
     Optional<String> keyName = key.flatMap(CertificateAuthorities::name);
-    Optional<JsonObject> written = api.read(issuer);
-    if (keyName.isPresent() && written.isPresent()) {
+
+    if (keyName.isPresent()) {
       JsonObject name = new JsonObject();
       name.addProperty("key_name", keyName.get());
-      String keyId = written.get().get("key_id").getAsString();
+      String keyId = written.get("key_id").getAsString();
       api.write(live.path() + "key/" + keyId, name, new JsonObject());
     }
     JsonObject config = entries.getOrDefault("config/issuers", new JsonObject());
@@ -152,7 +216,7 @@ final class CertificateAuthorities implements Items {
       newDefault.addProperty("default", id);
       api.write(live.path() + "config/issuers", newDefault, new JsonObject());
     }
-    written.ifPresent(found -> liveIssuers.put(certificate(entry), found));
+    liveIssuers.put(certificate(entry), written);
   }
 
   /** Vault doesn't return the ID of an issuer that only lacked its key. */
@@ -170,6 +234,7 @@ final class CertificateAuthorities implements Items {
     body.add("pem_bundle", key.get("private_key"));
     name(key).ifPresent(name -> body.addProperty("key_name", name));
     api.write(live.path() + "keys/import", body, body);
+    importedKeys.add(key);
   }
 
   private static JsonObject issuerSettings(JsonObject entry) {
@@ -181,6 +246,9 @@ final class CertificateAuthorities implements Items {
         .filter(number -> number < NOT_AFTER.size())
         .ifPresent(number ->
             settings.addProperty("leaf_not_after_behavior", NOT_AFTER.get(number.intValue())));
+    Json.wholeNumber(entry, "revocation_signature_algorithm")
+        .map(SIGNATURES::get)
+        .ifPresent(name -> settings.addProperty("revocation_signature_algorithm", name));
     Json.object(entry, "aia_uris")
         .ifPresent(urls -> {
           for (String name :
@@ -236,6 +304,6 @@ final class CertificateAuthorities implements Items {
 
   @Override
   public String lostWithEngine() {
-    return "its list of issued and revoked certificates";
+    return "the IDs of CAs, settings for ACME and tidying, and the list of issued and revoked certificates";
   }
 }

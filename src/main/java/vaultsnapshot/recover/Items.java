@@ -18,6 +18,11 @@ interface Items {
   /** Reads them from the snapshot. */
   void read(Receiver receiver) throws IOException, InterruptedException;
 
+  /** Returns whether an item can need earlier ones, so that they are written one at a time. */
+  default boolean areOrdered() {
+    return false;
+  }
+
   /** Returns the engine's own settings, by the API's paths below the engine. */
   default Map<String, JsonObject> settings() {
     return Map.of();

@@ -79,7 +79,8 @@ record KvItems(
         target ->
             new LiveSecret(api, target, engine)
                 .compare(secret.read(), engineConfig, !path.endsWith("/")),
-        target -> new LiveSecret(api, target, engine).write(secret.read()));
+        target -> new LiveSecret(api, target, engine).write(secret.read()),
+        () -> LiveSecret.deletion(secret.read().settings(), engineConfig).stream().toList());
   }
 
   @Override
@@ -91,6 +92,12 @@ record KvItems(
 
   @Override
   public String lostWithEngine() {
-    return engine.isVersioned() ? "the older versions of its secrets" : "";
+    return engine.isVersioned() ? "the older versions, and secrets without a current one," : "";
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return path;
   }
 }

@@ -78,4 +78,10 @@ record LiveEngine(String path, String type, JsonObject settings, boolean exists)
               .formatted(data, expected, path, type));
     }
   }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return path;
+  }
 }

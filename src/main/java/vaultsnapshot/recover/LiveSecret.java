@@ -63,7 +63,10 @@ final class LiveSecret {
     if (advice.isPresent()) {
       return Difference.because(advice.get().text());
     }
-    deletion(wanted, engineConfig).ifPresent(changes::add);
+    // A secret of KV v1 has no settings, so the present ones stay.
+    JsonObject own =
+        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings();
+    deletion(own, engineConfig).ifPresent(changes::add);
     if (value.isEmpty()) {
       return new Difference(State.MISSING, 0, changes);
     }
@@ -135,10 +138,7 @@ final class LiveSecret {
   }
 
   /** Says after which time Vault deletes a new version: the shorter one of both settings. */
-  private Optional<String> deletion(KvSecret wanted, JsonObject engineConfig) {
-    // A secret of KV v1 has no settings, so the present ones stay.
-    JsonObject own =
-        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings();
+  static Optional<String> deletion(JsonObject own, JsonObject engineConfig) {
     return Stream.of(own, engineConfig)
         .flatMap(settings -> Json.text(settings, DELETE_AFTER).stream())
         .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))

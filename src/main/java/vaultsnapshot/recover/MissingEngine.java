@@ -10,7 +10,7 @@ import vaultsnapshot.contents.Mount;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
-import vaultsnapshot.vault.http.VaultException;
+import vaultsnapshot.vault.Polling;
 
 /** A secrets engine of a snapshot that the live cluster no longer has. */
 final class MissingEngine {
@@ -73,6 +73,8 @@ final class MissingEngine {
       Json.flag(engine.description(), name).ifPresent(on -> body.addProperty(name, on));
     }
     api.write("sys/mounts/" + path.replaceFirst("/$", ""), body, new JsonObject());
+    // A standby of OpenBao learns of it a moment later.
+    Polling.until(UPGRADE_LIMIT, () -> LiveEngine.find(api, path).isPresent());
     if (version().equals(Optional.of("2"))) {
       awaitUpgrade();
     }
@@ -80,17 +82,9 @@ final class MissingEngine {
 
   /** A new KV v2 engine refuses all requests for a moment. */
   private void awaitUpgrade() throws IOException, InterruptedException {
-    long end = System.nanoTime() + UPGRADE_LIMIT.toNanos();
-    while (true) {
-      try {
-        api.read(path + "config");
-        return;
-      } catch (VaultException notReady) {
-        if (System.nanoTime() > end) {
-          throw notReady;
-        }
-        Thread.sleep(Duration.ofMillis(200));
-      }
+    if (!Polling.until(UPGRADE_LIMIT, () -> api.read(path + "config").isPresent())) {
+      // This request fails with Vault's reason.
+      api.read(path + "config");
     }
   }
 }

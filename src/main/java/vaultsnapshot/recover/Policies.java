@@ -60,4 +60,10 @@ record Policies(DataApi api, Map<String, JsonObject> policies) implements Items 
     body.addProperty("policy", text);
     api.write(target, body, new JsonObject());
   }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return PATH;
+  }
 }

@@ -1,20 +1,25 @@
 package vaultsnapshot.recover;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.contents.MissingFromSnapshotException;
+import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.recover.Difference.State;
 import vaultsnapshot.text.Printable;
+import vaultsnapshot.vault.Polling;
 
 /**
  * Compares items of a snapshot with the live cluster, and writes them back. Keeps only their paths
@@ -22,6 +27,9 @@ import vaultsnapshot.text.Printable;
  */
 public final class Recovery {
   private static final int SHOWN = 20;
+
+  /** A standby of OpenBao answers reads itself, and shows a write a moment later. */
+  private static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
 
   private final List<Selection> excluded;
   private final boolean overwrite;
@@ -36,6 +44,7 @@ public final class Recovery {
   private final AtomicInteger same = new AtomicInteger();
   private final AtomicInteger recovered = new AtomicInteger();
   private final UnrecoveredItems unrecovered = new UnrecoveredItems();
+  private final Set<Mount> wholeMounts = new LinkedHashSet<>();
   private final Map<Selection, String> absent = new LinkedHashMap<>();
 
   /** Fails if Vault doesn't answer at all, so that thousands of requests needn't time out. */
@@ -104,6 +113,18 @@ public final class Recovery {
     sources.add(new Source(selection, settings, items));
   }
 
+  void addWholeMount(Mount mount) {
+    wholeMounts.add(mount);
+  }
+
+  /**
+   * Returns the engines and login methods that need a {@link PausedRestore} instead of {@link
+   * #write}.
+   */
+  public List<Mount> wholeMounts() {
+    return List.copyOf(wholeMounts);
+  }
+
   /** Notes a path that the snapshot doesn't have. */
   void addAbsent(Selection selection, String reason) {
     absent.put(selection, reason);
@@ -122,7 +143,11 @@ public final class Recovery {
               Optional<String> target = source.selection().targetOf(item.path());
               if (target.isPresent()
                   && excluded.stream().noneMatch(all -> all.targetOf(item.path()).isPresent())) {
-                calls.add(() -> action.run(item, target.get()));
+                if (source.items().areOrdered()) {
+                  action.run(item, target.get());
+                } else {
+                  calls.add(() -> action.run(item, target.get()));
+                }
               }
             }));
   }
@@ -131,7 +156,9 @@ public final class Recovery {
       throws IOException, InterruptedException {
     try {
       Difference difference =
-          isInMissingEngine(path) ? Difference.MISSING : item.comparison().compare(path);
+          isInMissingEngine(path)
+              ? new Difference(State.MISSING, 0, item.warnings().read())
+              : item.comparison().compare(path);
       switch (difference.state()) {
         case MISSING -> chosen.put(path, difference);
         case DIFFERENT -> (named || overwrite ? chosen : kept).put(path, difference);
@@ -195,7 +222,7 @@ public final class Recovery {
     return missingEngines.values().stream()
         .filter(engine -> !engine.lost().isEmpty())
         .map(engine ->
-            "Of %s, %s can't be recovered.\n"
+            "Of %s, %s can only be recovered with --whole.\n"
                 .formatted(Printable.line(engine.path()), engine.lost()))
         .collect(Collectors.joining());
   }
@@ -233,7 +260,7 @@ public final class Recovery {
     return absent;
   }
 
-  /** Returns whether the snapshot has none of the paths. */
+  /** Returns whether no item was compared. */
   public boolean isEmpty() {
     return sources.isEmpty();
   }
@@ -287,12 +314,19 @@ public final class Recovery {
         return;
       }
       item.write().write(path);
-      Difference left = item.comparison().compare(path);
+      Difference left =
+          Polling.until(STANDBY_DELAY, () -> item.comparison().compare(path).state() == State.SAME)
+              ? Difference.SAME
+              : item.comparison().compare(path);
       if (left.state() == State.SAME) {
         recovered.incrementAndGet();
       } else {
         unrecovered.add(
-            path, "Vault accepted it, but it still differs: " + String.join(", ", left.remarks()));
+            path,
+            "Vault accepted it, but it still differs: "
+                + (left.state() == State.MISSING
+                    ? "it is missing"
+                    : String.join(", ", left.remarks())));
       }
     } catch (ExplainedException failure) {
       fail(path, failure);

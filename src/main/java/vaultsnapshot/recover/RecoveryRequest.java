@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import vaultsnapshot.contents.KvMount;
 import vaultsnapshot.contents.MissingFromSnapshotException;
@@ -11,6 +12,7 @@ import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.Namespace;
 import vaultsnapshot.contents.TransitBackups;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 
 /**
@@ -19,16 +21,22 @@ import vaultsnapshot.vault.DataApi;
  * @param excluded what to leave out
  * @param version a version of a single secret, instead of the newest
  * @param overwrite whether to replace values that Vault would lose
+ * @param whole whether engines come back as a whole also if the API could write their data
  */
 public record RecoveryRequest(
     DataApi api,
     List<Selection> selections,
     List<Selection> excluded,
     Optional<Long> version,
-    boolean overwrite) {
+    boolean overwrite,
+    boolean whole) {
+  /** The types whose data the API can write back, so that the cluster needn't pause. */
+  private static final Set<String> WRITABLE =
+      Set.of("kv", "generic", "transit", "pki", "system", "ns_system");
+
   /** Returns the request for other paths. */
   public RecoveryRequest with(List<Selection> others) {
-    return new RecoveryRequest(api, others, excluded, version, overwrite);
+    return new RecoveryRequest(api, others, excluded, version, overwrite, whole);
   }
 
   /** Fails if the token is no longer valid. Call this before the user enters unseal keys. */
@@ -43,7 +51,10 @@ public record RecoveryRequest(
   public Optional<Advice> adviceFor(Instant time) throws IOException, InterruptedException {
     Selection selection = selections.getFirst();
     String path = selection.path();
-    if (selections.size() > 1 || selection.isFolder() || !path.equals(selection.target())) {
+    if (whole
+        || selections.size() > 1
+        || selection.isFolder()
+        || !path.equals(selection.target())) {
       return Optional.empty();
     }
     Optional<LiveEngine> engine = LiveEngine.find(api, path);
@@ -82,8 +93,13 @@ public record RecoveryRequest(
                 new MissingFromSnapshotException(
                     "%s isn't in this snapshot. Its secrets engines are: %s"
                         .formatted(typed.path(), String.join(", ", snapshot.enginePaths()))));
-    boolean whole = typed.asFolder().path().equals(engine.path());
-    Selection named = whole ? typed.asFolder() : typed;
+    if (whole || !WRITABLE.contains(engine.type())) {
+      requireWholeMount(snapshot, engine, typed);
+      recovery.addWholeMount(engine);
+      return;
+    }
+    boolean isEngine = typed.asFolder().path().equals(engine.path());
+    Selection named = isEngine ? typed.asFolder() : typed;
     LiveEngine live = liveEngine(engine, named);
     Selection selection =
         live.path().equals(named.target() + "/")
@@ -95,13 +111,13 @@ public record RecoveryRequest(
       recovery.addEngine(new MissingEngine(api, engine, live.path(), items.lostWithEngine()));
     }
     List<Item> settings =
-        whole || !live.exists()
+        isEngine || !live.exists()
             ? List.of(new Settings(api).ofEngine(engine, items.settings()))
             : List.of();
     try {
       recovery.add(selection, settings, items);
     } catch (MissingFromSnapshotException missing) {
-      if (whole || selection.equals(selection.stripped())) {
+      if (isEngine || selection.equals(selection.stripped())) {
         throw missing;
       }
       try {
@@ -109,6 +125,36 @@ public record RecoveryRequest(
       } catch (ExplainedException noSingleItem) {
         throw missing;
       }
+    }
+  }
+
+  private void requireWholeMount(Namespace snapshot, Mount mount, Selection typed)
+      throws IOException, InterruptedException {
+    String path = mount.path();
+    String subject =
+        Printable.line(
+            "%s is a %s of the type %s"
+                .formatted(
+                    path, mount.isLogin() ? "login method" : "secrets engine", mount.type()));
+    if (!mount.hasUserData() || path.equals("auth/token/")) {
+      throw new ExplainedException(
+          subject
+              + ", which only 'restore' can replace. To look at its data, run 'vault-snapshot open'.");
+    }
+    if (!typed.asFolder().equals(new Selection(path, path))
+        || version.isPresent()
+        || excluded.stream().anyMatch(part -> part.asFolder().path().startsWith(path))) {
+      throw new ExplainedException(
+          "%s. To look at a part of it, run 'vault-snapshot open'. If it is gone, bring all of it back to its old path: vault-snapshot recover --whole %s"
+              .formatted(subject, Printable.shellWord(path)));
+    }
+    // Backups go on after the mistake, so an older snapshot has the data.
+    if (mount.isHalfRemoved()
+        || (LiveEngine.find(api, path).isPresent() && snapshot.isEmpty(mount))) {
+      throw new MissingFromSnapshotException(
+          "%s is %s in this snapshot."
+              .formatted(
+                  Printable.line(path), mount.isHalfRemoved() ? "already half removed" : "empty"));
     }
   }
 
@@ -126,14 +172,7 @@ public record RecoveryRequest(
               live);
       case "transit" -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
       case "pki" -> new CertificateAuthorities(api, snapshot, engine, live);
-      case "system", "ns_system" -> new Policies(api, snapshot.policies());
-      default ->
-          throw new ExplainedException(
-              "%s is a %s of the type %s. Only secrets, transit keys, PKI engines and policies can be recovered. To look at its data, run 'vault-snapshot open'."
-                  .formatted(
-                      engine.path(),
-                      engine.isLogin() ? "login method" : "secrets engine",
-                      engine.type()));
+      default -> new Policies(api, snapshot.policies());
     };
   }
 

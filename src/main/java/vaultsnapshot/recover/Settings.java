@@ -25,17 +25,6 @@ final class Settings {
         .toList();
   }
 
-  /** Returns an item that the API reads and writes at the same path, such as a role. */
-  Item item(String path, JsonObject wanted) {
-    return new Item(
-        path,
-        target ->
-            api.read(target)
-                .map(live -> Difference.ofSettings(changes(wanted, live)))
-                .orElse(Difference.MISSING),
-        target -> api.write(target, wanted, new JsonObject()));
-  }
-
   /**
    * Returns the item for the settings of an engine.
    *

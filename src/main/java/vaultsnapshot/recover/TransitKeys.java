@@ -41,6 +41,11 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
                     target -> write(target, backup.read()))));
   }
 
+  @Override
+  public String lostWithEngine() {
+    return "the wrapping key for imports";
+  }
+
   private Difference compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
     Optional<JsonObject> live = api.read(target);

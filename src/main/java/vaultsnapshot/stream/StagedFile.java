@@ -88,6 +88,10 @@ public final class StagedFile extends OutputStream {
     }
   }
 
+  public long sizeBytes() throws IOException {
+    return channel.size();
+  }
+
   /** Opens the content at its beginning. The stream fails once the file is closed. */
   public InputStream open() {
     return new FileInput();

@@ -38,13 +38,16 @@ public final class DataApi {
 
   private final VaultSettings settings;
   private final RequestSender sender;
+  private final URI node;
   private final VaultToken token;
   private final String root;
 
   /**
    * @param namespace the namespace of all paths; empty for the root namespace
    */
-  DataApi(VaultSettings settings, RequestSender sender, VaultToken token, String namespace) {
+  DataApi(
+      VaultSettings settings, RequestSender sender, URI node, VaultToken token, String namespace) {
+    this.node = node;
     this.settings = settings;
     this.sender = sender;
     this.token = token;
@@ -60,10 +63,13 @@ public final class DataApi {
    * Returns whether the server is OpenBao. It begins with version 2, and has no Enterprise edition.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
-    VaultRequest request =
-        VaultRequest.of(
-            VaultOperation.HEALTH, "/v1/sys/health?standbyok=true", settings.stallTimeout());
-    JsonObject health = requireSuccess(send(request), request).json().orElseGet(JsonObject::new);
+    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH, settings.stallTimeout());
+    // The status describes the node, such as 474 for a standby that has missed a heartbeat.
+    JsonObject health =
+        send(request)
+            .json()
+            .filter(json -> json.has("initialized"))
+            .orElseThrow(() -> VaultOperation.HEALTH.missing(node, "health status"));
     return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
   }
 
@@ -99,8 +105,14 @@ public final class DataApi {
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
   }
 
+  /** Deletes a path. Vault also reports success if it doesn't exist. */
+  public void delete(String path) throws VaultException, InterruptedException {
+    VaultRequest request = request(VaultOperation.DELETE, path, "");
+    requireSuccess(send(request), request);
+  }
+
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
-    return sender.until(Instant.now().plus(TIMEOUT)).send(settings.addresses().getFirst(), request);
+    return sender.until(Instant.now().plus(TIMEOUT)).send(node, request);
   }
 
   private static void addValues(JsonElement data, List<Secret> values) {

@@ -150,7 +150,8 @@ public final class VaultClient implements AutoCloseable {
    * @param namespace without a slash at its end; empty for the root namespace
    */
   public DataApi data(Secret token, String namespace) {
-    return new DataApi(settings, sender, VaultToken.given(token), namespace);
+    return new DataApi(
+        settings, sender, addresses().getFirst(), VaultToken.given(token), namespace);
   }
 
   /**

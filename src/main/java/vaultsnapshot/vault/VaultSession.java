@@ -59,6 +59,11 @@ public final class VaultSession {
     return new RaftApi(vault.settings(), vault.sender(), node.address(), token);
   }
 
+  /** Like {@link VaultClient#data}, at the active node. */
+  public DataApi data(String namespace) {
+    return new DataApi(vault.settings(), vault.sender(), node.address(), token, namespace);
+  }
+
   /** Reads {@code data}. Returns nothing if Vault has none, or doesn't show it to this token. */
   public Optional<JsonObject> read(VaultOperation operation)
       throws VaultException, InterruptedException {

@@ -429,7 +429,7 @@ final class RecoverEnginesIT {
     api.delete("sys/mounts/ssh");
 
     TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "ssh/", file, "yes");
+    recover(cli, "ssh/roles/a", file, "yes");
     assertThat(cli.err()).contains("ssh/ is a secrets engine of the type ssh");
     recover(cli, "auth/token/roles/a", file, "yes");
     assertThat(cli.err()).contains("auth/token/ is a login method of the type token");

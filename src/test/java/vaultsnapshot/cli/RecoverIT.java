@@ -512,13 +512,13 @@ final class RecoverIT {
     }
   }
 
-  private static void put(Map<String, String> bucket, String key, Path file) {
+  static void put(Map<String, String> bucket, String key, Path file) {
     LocalAws.shared()
         .s3()
         .putObject(request -> request.bucket(bucket.get("SNAPSHOT_BUCKET")).key(key), file);
   }
 
-  private static Map<String, String> newBucket(String cluster) {
+  static Map<String, String> newBucket(String cluster) {
     String bucket = "recover-" + UUID.randomUUID();
     LocalAws.shared().createBucket(bucket);
     return Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", cluster);

@@ -7,17 +7,36 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.SafeOutput;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 final class TestCommandLine {
   private final Map<String, String> variables;
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private Consumer<String> listener = _ -> {};
+  private final ByteArrayOutputStream out =
+      new ByteArrayOutputStream() {
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+          super.write(bytes, offset, length);
+          listener.accept(new String(bytes, offset, length, StandardCharsets.UTF_8));
+        }
+      };
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   TestCommandLine(Map<String, String> variables) {
     this.variables = Map.copyOf(variables);
+  }
+
+  /** Runs an action on the command's thread whenever it prints this text. */
+  void when(String text, Runnable action) {
+    listener =
+        listener.andThen(printed -> {
+          if (printed.contains(text)) {
+            action.run();
+          }
+        });
   }
 
   /** Runs a command with these lines on standard input, and returns its exit code. */

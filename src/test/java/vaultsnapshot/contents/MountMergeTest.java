@@ -33,7 +33,7 @@ final class MountMergeTest {
   void lostEngineComesBackAndNothingElseChanges() throws Exception {
     OpenSnapshot older = older(present);
     Mount gone = mount(older, "gone/");
-    byte[] merged = write(new MountMerge(present, older, "", "gone/").archive(present));
+    byte[] merged = merged(present);
 
     Set<String> changed = changedKeys(read("snapshot.snap"), merged);
     assertThat(changed).contains("core/mounts/" + gone.uuid());
@@ -50,7 +50,7 @@ final class MountMergeTest {
   @Test
   void lostEngineJoinsTheTableOfVault() throws Exception {
     OpenSnapshot vault = open(read("vault-form.snap"));
-    byte[] merged = write(new MountMerge(vault, older(vault), "", "gone/").archive(vault));
+    byte[] merged = merged(vault);
     OpenSnapshot opened = open(merged);
     assertThat(opened.entries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
     List<String> expected = new ArrayList<>(paths(vault));
@@ -62,16 +62,16 @@ final class MountMergeTest {
   /** The quotas stop the cluster's clients while the snapshot is taken. */
   @Test
   void quotasComeFromTheSnapshotBeforeThePause() throws Exception {
-    OpenSnapshot paused = withEntry("sys/quotas/rate-limit/all", "{}");
-    assertThat(keys(write(new MountMerge(paused, older(paused), "", "gone/").archive(present))))
-        .noneMatch(key -> key.startsWith("sys/quotas/rate-limit"));
-    assertThat(changedKeys(read("snapshot.snap"), write(MountMerge.withQuotasOf(present, paused))))
-        .isEmpty();
+    OpenSnapshot paused = withEntry(present, "sys/quotas/rate-limit/all", "{}");
+    assertThat(keys(merged(paused))).noneMatch(key -> key.startsWith("sys/quotas/rate-limit"));
+    ByteArrayOutputStream backup = new ByteArrayOutputStream();
+    merge(present, "gone/").writeBackup(paused, backup);
+    assertThat(changedKeys(read("snapshot.snap"), backup.toByteArray())).isEmpty();
   }
 
   @Test
   void engineInUseIsNotReplaced() {
-    assertThatThrownBy(() -> new MountMerge(present, older(present), "", "secret/"))
+    assertThatThrownBy(() -> merge(present, "secret/"))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("vault secrets disable secret/");
   }
@@ -82,8 +82,7 @@ final class MountMergeTest {
     JsonObject tainted = mount(older(present), "gone/").description().deepCopy();
     tainted.addProperty("tainted", true);
     OpenSnapshot halfRemoved = withMount(tainted);
-    byte[] merged =
-        write(new MountMerge(halfRemoved, older(halfRemoved), "", "gone/").archive(present));
+    byte[] merged = merged(halfRemoved);
     assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
   }
 
@@ -92,8 +91,7 @@ final class MountMergeTest {
     JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     OpenSnapshot withEmpty = withMount(enabledAgain);
-    byte[] merged =
-        write(new MountMerge(withEmpty, older(withEmpty), "", "gone/").archive(present));
+    byte[] merged = merged(withEmpty);
     assertThat(paths(open(merged))).containsOnlyOnce("gone/");
     assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
   }
@@ -114,9 +112,13 @@ final class MountMergeTest {
     JsonObject other = mount(older(present), "gone/").description().deepCopy();
     other.addProperty("path", path);
     other.addProperty("uuid", uuid);
+    other.addProperty("accessor", "new");
     OpenSnapshot changed = withMount(other);
-    assertThatThrownBy(() -> new MountMerge(changed, older(changed), "", "gone/"))
+    assertThatThrownBy(() -> merge(changed, "gone/"))
         .isInstanceOf(ExplainedException.class)
+        .hasMessageContaining(message);
+    assertThatThrownBy(() -> merged(changed))
+        .as("enabled after the question")
         .hasMessageContaining(message);
   }
 
@@ -125,6 +127,47 @@ final class MountMergeTest {
     assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(present))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("another cluster");
+    assertThatThrownBy(() -> new MountMerge(present, OpenableSnapshots.vault(), "", List.of()))
+        .hasMessageContaining("another cluster");
+  }
+
+  /** In KV v1, users choose the keys, also those that KV v2 has for itself. */
+  @Test
+  void unversionedEngineWithOneSecretIsNotEmpty() throws Exception {
+    JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
+    enabledAgain.addProperty("uuid", "new");
+    enabledAgain.remove("options");
+    OpenSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
+
+    assertThatThrownBy(() -> merge(used, "gone/")).hasMessageContaining("with data");
+  }
+
+  @Test
+  void anyOtherDifferenceInTheWrittenSnapshotIsNoticed() throws Exception {
+    OpenSnapshot correct = open(merged(present));
+    Mount gone = mount(correct, "gone/");
+    for (String key :
+        List.of("sys/policy/default", "logical/" + gone.uuid() + "/more", "core/mounts/twice")) {
+      OpenSnapshot wrong = withEntry(correct, key, gone.description().toString());
+
+      assertThatThrownBy(() ->
+              merge(present, "gone/")
+                  .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
+          .as(key)
+          .hasMessageContaining("other data than it should");
+    }
+  }
+
+  private static MountMerge merge(OpenSnapshot beforePause, String path) throws IOException {
+    OpenSnapshot older = older(beforePause);
+    return new MountMerge(beforePause, older, "", List.of(mount(older, path)));
+  }
+
+  private byte[] merged(OpenSnapshot paused) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    merge(present, "gone/")
+        .writeMerged(paused, out, () -> new ByteArrayInputStream(out.toByteArray()));
+    return out.toByteArray();
   }
 
   private static OpenSnapshot older(OpenSnapshot newer) throws IOException {
@@ -133,11 +176,12 @@ final class MountMergeTest {
 
   private OpenSnapshot withMount(JsonObject description) throws IOException {
     return withEntry(
-        "core/mounts/" + description.get("uuid").getAsString(), description.toString());
+        present, "core/mounts/" + description.get("uuid").getAsString(), description.toString());
   }
 
   /** Returns the present snapshot with one more entry. */
-  private OpenSnapshot withEntry(String key, String content) throws IOException {
+  private static OpenSnapshot withEntry(OpenSnapshot present, String key, String content)
+      throws IOException {
     byte[] value = present.keyring().encrypt(key, content.getBytes(StandardCharsets.UTF_8));
     return open(
         write(

@@ -29,6 +29,7 @@ public final class Everything {
     Identities.create(data);
     SystemSettings.create(data);
     ProductFeatures.create(data);
+    OddEntries.create(data);
     if (!data.isVault()) {
       admin.post("sys/namespaces/team");
       admin.post("team/sys/namespaces/child");

@@ -103,7 +103,7 @@ final class RecoveryTest {
               kv/denied2
                 Permission denied.
               kv/ignored
-                Vault accepted it, but it still differs:\s\
+                Vault accepted it, but it still differs: it is missing\
             """);
   }
 

@@ -14,8 +14,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
-import org.apache.hc.client5.http.classic.methods.HttpGet;
-import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
@@ -102,8 +100,7 @@ public final class HttpTransport implements Closeable {
   /** Creates the HTTP request, which the caller can send and abort. */
   HttpUriRequestBase prepare(URI address, VaultRequest request) {
     URI target = URI.create(address + request.path());
-    HttpUriRequestBase http =
-        request.operation().isPost() ? new HttpPost(target) : new HttpGet(target);
+    HttpUriRequestBase http = new HttpUriRequestBase(request.operation().method(), target);
     http.setConfig(config(request));
     http.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
     // With require_request_header, Vault Agent and Vault Proxy refuse requests without it.

@@ -23,6 +23,7 @@ public enum VaultOperation {
   BOOTSTRAP("raft bootstrap", "sys/storage/raft/bootstrap", "update"),
   READ_SECRET("reading the secret", "", "read"),
   WRITE_SECRET("writing the secret", "", "update"),
+  DELETE("deleting", "", "delete"),
   MARK("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
   READ_MARK("checking for restored data", "cubbyhole/vault-snapshot", "read"),
   WEB_PAGE("web page", "", "read"),
@@ -48,8 +49,11 @@ public enum VaultOperation {
     return "/v1/" + path;
   }
 
-  boolean isPost() {
-    return capabilities.contains("update");
+  String method() {
+    if (this == DELETE) {
+      return "DELETE";
+    }
+    return capabilities.contains("update") ? "POST" : "GET";
   }
 
   /** Returns whether the request or its response contains a snapshot. */

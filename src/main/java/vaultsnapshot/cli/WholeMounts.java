@@ -1,0 +1,144 @@
+package vaultsnapshot.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+import vaultsnapshot.config.Login;
+import vaultsnapshot.config.Secret;
+import vaultsnapshot.config.VaultVariables;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.MountMerge;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.recover.FreshSnapshot;
+import vaultsnapshot.recover.PausedRestore;
+import vaultsnapshot.recover.RestoredMount;
+import vaultsnapshot.restore.Restore;
+import vaultsnapshot.restore.TargetCluster;
+import vaultsnapshot.selection.SnapshotUnsealer;
+import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.terminal.Deadlines;
+import vaultsnapshot.text.Printable;
+import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.VaultClient;
+import vaultsnapshot.vault.VaultSession;
+
+/**
+ * The options, the question and the messages for engines and login methods that come back as a
+ * whole.
+ */
+final class WholeMounts {
+
+  private final CommandContext context;
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "HOST",
+      description = "Confirm the pause with the cluster's host name.")
+  private Optional<String> confirmed = Optional.empty();
+
+  @Option(
+      names = "--allow-lost-writes",
+      description = "Go on although writes during the pause are lost.")
+  private boolean mayLoseWrites;
+
+  WholeMounts(CommandContext context) {
+    this.context = context;
+  }
+
+  /**
+   * Returns the cluster's present keys, which also open its snapshots from before a rekey. The
+   * caller closes the result, and can't read its data.
+   */
+  OpenSnapshot presentKeys(VaultClient vault) throws IOException, InterruptedException {
+    try (FreshSnapshot fresh = FreshSnapshot.take(logIn(vault), context.temporaryFolder())) {
+      return SnapshotUnsealer.unseal(context, fresh.read(), SnapshotUnsealer.OWN_KEY);
+    }
+  }
+
+  private VaultSession logIn(VaultClient client) throws IOException, InterruptedException {
+    VaultClient vault = client.until(Deadlines.transfer());
+    Secret token = new Secret(VaultVariables.token(context.environment()));
+    return vault.login(vault.findActiveNode(), new Login.Token(token));
+  }
+
+  /** Asks, and brings the mounts back. Returns whether all of them work. */
+  boolean recover(VaultClient vault, OpenSnapshot older, Instant takenAt, List<Mount> mounts)
+      throws IOException, InterruptedException {
+    String namespace = VaultVariables.namespace(context.environment());
+    VaultSession cluster = logIn(vault);
+    TargetCluster target = TargetCluster.read(cluster);
+    PausedRestore restore =
+        new PausedRestore(
+            cluster, target, context.temporaryFolder(), mayLoseWrites, context.out()::println);
+    try (FreshSnapshot fresh = FreshSnapshot.take(cluster, context.temporaryFolder());
+        OpenSnapshot present =
+            SnapshotUnsealer.unseal(
+                context, fresh.read(), SnapshotUnsealer.OWN_KEY, older.unsealKeys())) {
+      MountMerge merge = new MountMerge(present, older, namespace, mounts);
+      RestoredMount.requirePlugins(target.plugins(), mounts);
+      printPlan(takenAt, mounts);
+      HostConfirmation.require(context, target, confirmed, "pause this cluster", Optional.empty());
+      run(restore, merge, present);
+    }
+    DataApi api = logIn(vault).data(namespace);
+    List<String> problems = new ArrayList<>();
+    for (Mount mount : mounts) {
+      problems.addAll(RestoredMount.activate(api, mount));
+      context.out().println("Recovered %s.".formatted(Printable.line(mount.path())));
+    }
+    problems.stream().map(Printable::line).forEach(context.err()::println);
+    return problems.isEmpty();
+  }
+
+  private void printPlan(Instant takenAt, List<Mount> mounts) {
+    String names =
+        mounts.stream()
+            .map(mount -> Printable.line("  %s (%s)".formatted(mount.path(), mount.type())))
+            .collect(Collectors.joining("\n"));
+    String plan =
+        """
+        These come back as a whole, as they were at %s:
+        %s
+        Use the last snapshot before they were disabled. Users, SecretIDs and certificates that were deleted or revoked after it work again.
+        Leases, tokens and rate limits that Vault deleted with them don't come back. All other data stays.
+        The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data. Avoid the time of a scheduled backup, which would contain the pause.
+        Vault lets one request from each address pass the pause. If one writes, the command takes another snapshot. Only a write in the last moment before the restore is lost unnoticed.\
+        """
+            .formatted(takenAt, names);
+    context.out().println(plan);
+    if (mounts.stream().anyMatch(mount -> mount.type().equals("database"))) {
+      context
+          .out()
+          .println(
+              "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles show their old passwords until you rotate them.");
+    }
+  }
+
+  private void run(PausedRestore restore, MountMerge merge, OpenSnapshot present)
+      throws IOException, InterruptedException {
+    Path backup = PresentData.createFile(context);
+
+    try {
+      restore.run(merge, present, backup);
+    } catch (IOException | InterruptedException failure) {
+      context.err().println(restore.effect().message());
+      throw failure;
+    } finally {
+      if (restore.effect() == Restore.Effect.UNCHANGED) {
+        Files.delete(backup);
+      } else {
+        context
+            .out()
+            .println(
+                "To go back, and lose all later writes, run: vault-snapshot restore "
+                    + Printable.shellWord(backup.toString()));
+      }
+    }
+  }
+}

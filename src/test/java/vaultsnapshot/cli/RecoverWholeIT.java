@@ -1,0 +1,272 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.local.BaoApi;
+import vaultsnapshot.local.LocalCluster;
+import vaultsnapshot.local.LocalNode;
+import vaultsnapshot.local.Product;
+import vaultsnapshot.local.Terminal;
+import vaultsnapshot.local.Waiting;
+
+/** Brings a login method back to a single node, while something goes wrong. */
+final class RecoverWholeIT {
+  @TempDir private static Path folder;
+  private static LocalCluster cluster;
+  private static BaoApi api;
+  private static Path snapshot;
+  private static JsonObject quotaConfig;
+  private static JsonObject ownLimit;
+
+  private TestCommandLine cli = new TestCommandLine(variables(Map.of()));
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(1);
+    api = cluster.admin();
+    cluster.ca().writePem(folder.resolve("ca.pem"));
+    RecoverIT.mount(api, "busy", "1");
+    api.post(
+        "sys/quotas/rate-limit/busy", json("{'path': 'busy/', 'rate': 5000, 'block_interval': 2}"));
+    api.post("sys/auth/userpass", json("{'type': 'userpass'}"));
+    api.post("auth/userpass/users/ann", json("{'password': 'secret'}"));
+    snapshot = api.snapshot(folder.resolve("older.snap"));
+    api.post("sys/rotate");
+    api.post(
+        "sys/quotas/config",
+        json(
+            "{'rate_limit_exempt_paths': ['sys/health', 'busy/'], 'enable_rate_limit_response_headers': true}"));
+    quotaConfig = api.get("sys/quotas/config").data();
+    ownLimit = api.get("sys/quotas/rate-limit/busy").data();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void loseTheLoginMethod() {
+    api.delete("sys/auth/userpass");
+  }
+
+  @AfterEach
+  void pauseHasEnded() throws IOException {
+    Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(cli.out());
+    if (backup.find()) {
+      Files.delete(Path.of(backup.group(1)));
+    }
+    assertOwnLimits();
+  }
+
+  private static void assertOwnLimits() {
+    assertThat(api.list("sys/quotas/rate-limit")).containsExactly("busy");
+    assertThat(api.get("sys/quotas/rate-limit/busy").data()).isEqualTo(ownLimit);
+    assertThat(api.get("sys/quotas/config").data()).isEqualTo(quotaConfig);
+  }
+
+  /** Nobody has used the one request that the rate limit allows. */
+  @Test
+  @Tag("both-products")
+  void writeThatPassesThePauseIsKeptAndTheBackupHasNoPause() {
+    cli.when("Restoring.", () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
+
+    assertThat(recover()).as(cli::err).isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence(
+            "auth/userpass/ (userpass)", "Taking another snapshot", "Recovered auth/userpass/.");
+    assertThat(annCanLogIn()).isTrue();
+    assertThat(api.list("busy")).contains("late");
+    assertOwnLimits();
+
+    api.restore(
+        Path.of(cli.out().replaceFirst("(?s).*vault-snapshot restore '?([^'\n]+).*", "$1")), false);
+    Waiting.until(
+        "the backup's data",
+        Duration.ofMinutes(1),
+        () -> api.statusOf("auth/userpass/users/ann").equals(Optional.of(404)));
+    assertThat(api.list("busy")).contains("late");
+  }
+
+  @Test
+  void writesAreOnlyLostOnRequest() {
+    cli.when("Restoring.", () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
+
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("was not changed", "--allow-lost-writes");
+    assertThat(annCanLogIn()).isFalse();
+
+    assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
+    assertThat(cli.out()).contains("that are lost: 1\n");
+  }
+
+  @Test
+  void interruptionEndsThePause() {
+    cli.when("Restoring.", () -> Thread.currentThread().interrupt());
+
+    assertThat(recover()).isNotZero();
+
+    assertThat(cli.err()).contains("was not changed", "Interrupted");
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  /** The pause is stored, so it outlasts a restart. */
+  @Test
+  void pauseEndsWhenTheConnectionIsBack() {
+    LocalNode node = cluster.leader();
+    cli.when("Restoring.", node::kill);
+    cli.when(
+        "can't be ended yet",
+        () -> {
+          if (!node.isRunning()) {
+            cluster.startNode(node);
+          }
+        });
+
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.out()).contains("The pause has ended.");
+  }
+
+  @Test
+  void printedCommandsEndThePauseOfAKilledCommand() throws Exception {
+    CommandLineProcess.Running running =
+        new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
+    Waiting.until(
+        "the pause",
+        Duration.ofMinutes(1),
+        () -> api.statusOf("sys/mounts").equals(Optional.of(429)));
+    running.process().destroyForcibly();
+    String commands =
+        running
+            .await()
+            .out()
+            .lines()
+            .filter(line -> line.matches("  (vault|printf) .*"))
+            .collect(Collectors.joining("\n"));
+
+    new Terminal(
+            folder, variables(Map.of("PATH", System.getenv("PATH"), "HOME", folder.toString())))
+        .run(
+            "vault() { '%s' \"$@\" >/dev/null; }\n%s"
+                .formatted(Product.chosen().program(), commands),
+            _ -> "");
+  }
+
+  @Test
+  void yesIsNotEnough() {
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+
+    assertThat(cli.run(answers, "recover", "auth/userpass", "--snapshot", snapshot.toString()))
+        .isEqualTo(ExitCode.USAGE);
+
+    assertThat(cli.out()).contains("work again", "The cluster pauses").doesNotContain("Pausing");
+    assertThat(cli.err()).contains("--confirm");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1h, lacks the capability 'delete'", "5m, could expire"})
+  void tokenThatCouldNotEndThePauseIsRefused(String life, String message) {
+    JsonObject policy = new JsonObject();
+    policy.addProperty(
+        "policy",
+        "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"list\", \"sudo\"] }");
+    api.post("sys/policies/acl/no-delete", policy);
+    JsonObject token =
+        api.post(
+                "auth/token/create",
+                json("{'policies': ['no-delete'], 'ttl': '%s'}".formatted(life)))
+            .auth();
+    cli =
+        new TestCommandLine(
+            variables(Map.of("VAULT_TOKEN", token.get("client_token").getAsString())));
+
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err()).contains(message);
+  }
+
+  @Test
+  void emptyMethodInTheNewestSnapshotLeadsToAnOlderOne() {
+    api.post("sys/auth/userpass", json("{'type': 'userpass', 'local': true}"));
+    Map<String, String> bucket = RecoverIT.newBucket("prod");
+    RecoverIT.put(bucket, "prod/20261101T000000Z.snap", snapshot);
+    RecoverIT.put(bucket, "prod/20261102T000000Z.snap", api.snapshot(folder.resolve("empty.snap")));
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+
+    try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
+      CommandLineProcess.Result result =
+          new CommandLineProcess(folder, variables(bucket))
+              .answer(answers, "recover", "auth/userpass/", "--confirm", "127.0.0.1");
+
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(result.err()).contains("auth/userpass/ is empty in this snapshot.");
+      client.assertNothingIsLost(api);
+    }
+    assertThat(annCanLogIn()).isTrue();
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
+  }
+
+  private static boolean annCanLogIn() {
+    return api.call("POST", "auth/userpass/login/ann", Optional.of(json("{'password': 'secret'}")))
+        .isSuccess();
+  }
+
+  private int recover(String... options) {
+    return cli.run(keys(), arguments(options));
+  }
+
+  private static String[] arguments(String... options) {
+    return Stream.concat(
+            Stream.of(
+                "recover",
+                "auth/userpass/",
+                "--snapshot",
+                snapshot.toString(),
+                "--confirm",
+                "127.0.0.1"),
+            Stream.of(options))
+        .toArray(String[]::new);
+  }
+
+  private static List<String> keys() {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  private static Map<String, String> variables(Map<String, String> others) {
+    Map<String, String> variables = new HashMap<>(others);
+    variables.put("VAULT_ADDR", cluster.vaultAddress());
+    variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
+    variables.putIfAbsent("VAULT_TOKEN", cluster.keys().rootToken());
+    return variables;
+  }
+
+  private static JsonObject json(String text) {
+    return JsonParser.parseString(text).getAsJsonObject();
+  }
+}
