@@ -18,6 +18,7 @@ import vaultsnapshot.restore.Restore;
 import vaultsnapshot.restore.TargetCluster;
 import vaultsnapshot.stream.BulkReadInputStream;
 import vaultsnapshot.stream.StagedFile;
+import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
 import vaultsnapshot.vault.http.VaultException;
@@ -172,8 +173,6 @@ public final class PausedRestore {
 
   /** Counts the cluster's writes before it returns the end of the archive. */
   private final class CheckedUpload extends BulkReadInputStream {
-    /** Includes the checksums. OpenBao restores an archive that only lacks its last byte. */
-    private static final int END_BYTES = 8_192;
 
     private final InputStream in;
     private final long snapshotIndex;
@@ -189,12 +188,14 @@ public final class PausedRestore {
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
-      if (left <= END_BYTES) {
+      if (left <= RaftApi.END_BYTES) {
         checkWrites();
       }
       int count =
           in.read(
-              buffer, offset, left > END_BYTES ? (int) Math.min(left - END_BYTES, length) : length);
+              buffer,
+              offset,
+              left > RaftApi.END_BYTES ? (int) Math.min(left - RaftApi.END_BYTES, length) : length);
       left -= Math.max(count, 0);
       return count;
     }

@@ -15,6 +15,7 @@ import vaultsnapshot.config.Secret;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.stream.ProgressInputStream;
 import vaultsnapshot.vault.Polling;
+import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
 import vaultsnapshot.vault.http.UnclearChangeException;
@@ -29,6 +30,9 @@ public final class Restore {
   private static final String OTHER_SEAL = "barrier seal type";
 
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
+
+  /** A node stops answering as soon as it has accepted a snapshot. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
   /** An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
@@ -130,7 +134,9 @@ public final class Restore {
       send(archive, sizeBytes, force);
     }
     progress.accept("The node accepted the snapshot. Waiting until it has applied it.");
-    if (!Polling.until(COMPLETION_TIMEOUT, () -> hasFinished(marked))) {
+    Instant latestStart = Instant.now().plus(START_TIMEOUT);
+    if (!Polling.until(COMPLETION_TIMEOUT, () -> hasFinished(marked, latestStart))) {
+      effect = Effect.UNCLEAR;
       throw new ExplainedException(
           "The node accepted the snapshot but didn't apply it within %s minutes. Check the node's log."
               .formatted(COMPLETION_TIMEOUT.toMinutes()));
@@ -143,8 +149,7 @@ public final class Restore {
         new ProgressInputStream(
             snapshot,
             sentBytes -> {
-              // Vault ignores an incomplete snapshot, so only the last byte can change the cluster.
-              if (sentBytes == sizeBytes) {
+              if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
                 effect = Effect.UNCLEAR;
               }
             });
@@ -157,12 +162,28 @@ public final class Restore {
     }
   }
 
-  private boolean hasFinished(boolean marked) throws IOException, InterruptedException {
+  private boolean hasFinished(boolean marked, Instant latestStart)
+      throws IOException, InterruptedException {
+    boolean late = Instant.now().isAfter(latestStart);
     boolean replaced =
         marked && !isSealed(cluster.node().address()) && !check().raft().isMarked(mark);
     // The node can seal itself while the request for the mark waits.
     sealedItself = isSealed(cluster.node().address());
+    if (late && marked && !sealedItself && !replaced) {
+      requireMarkGone();
+    }
     return sealedItself || replaced;
+  }
+
+  /** With auto-unseal, a node that fails can be active again before any check sees it sealed. */
+  private void requireMarkGone() throws IOException, InterruptedException {
+    // Behind a load balancer, the last answer can be that of a standby.
+    if (check().at(check().vault().findActiveNode()).raft().isMarked(mark)) {
+      effect = Effect.UNCLEAR;
+      throw new ExplainedException(
+          "%s accepted the snapshot, but the cluster still answers with its old data. The node's log says why, for example a full disk."
+              .formatted(target.address()));
+    }
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {

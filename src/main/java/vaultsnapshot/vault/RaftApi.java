@@ -24,6 +24,12 @@ import vaultsnapshot.vault.login.VaultToken;
  * cluster before you send them again.
  */
 public final class RaftApi {
+  /**
+   * The end of an archive, which has its checksums. Without it, a server restores nothing. OpenBao
+   * does restore an archive that only lacks its last bytes.
+   */
+  public static final int END_BYTES = 8_192;
+
   private static final String MARK_FIELD = "restore";
 
   private final VaultSettings settings;
@@ -114,10 +120,9 @@ public final class RaftApi {
     return Json.text(data, MARK_FIELD).equals(Optional.of(value));
   }
 
-  /** Vault restores nothing before it has received and checked the complete snapshot. */
   private static VaultException explainLostResponse(
       VaultException failure, long sentBytes, long sizeBytes) throws UnclearChangeException {
-    if (sentBytes == sizeBytes) {
+    if (sentBytes > sizeBytes - END_BYTES) {
       throw new UnclearChangeException(
           failure,
           "The snapshot may have been restored despite the error. Check the cluster's data before you repeat the restore");

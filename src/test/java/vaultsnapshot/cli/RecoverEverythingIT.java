@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.everything.Everything;
 import vaultsnapshot.local.BaoAnswer;
 import vaultsnapshot.local.BaoApi;
@@ -33,10 +33,10 @@ final class RecoverEverythingIT {
 
   /** The steps share a cluster, because it takes long to start and fill one. */
   @ParameterizedTest
-  @EnumSource
-  void everythingComesBack(Product product) {
+  @CsvSource({"VAULT,1", "VAULT,3", "OPENBAO,1", "OPENBAO,3"})
+  void everythingComesBack(Product product, int nodes) {
     try (PostgresServer database = PostgresServer.start();
-        LocalCluster cluster = LocalCluster.start(product, Integer.getInteger("nodes", 3))) {
+        LocalCluster cluster = LocalCluster.start(product, nodes)) {
       cluster.ca().writePem(folder.resolve("ca.pem"));
       Everything everything = Everything.create(cluster.admin(), database);
       cluster.admin().snapshot(folder.resolve("older.snap"));
@@ -49,9 +49,12 @@ final class RecoverEverythingIT {
       assertThat(everything.differences(cluster.admin()))
           .as("Vault revokes the leases of a disabled engine")
           .allMatch(difference -> difference.path().equals("database/creds/app"));
-      throughTheApi(cluster, everything);
-      database.query("ALTER ROLE " + PostgresServer.ADMINISTRATOR + " PASSWORD 'changed'");
-      halfRemovedDatabase(cluster, presentKeys, product == Product.OPENBAO ? "team/child/" : "");
+      if (nodes > 1) {
+        throughTheApi(cluster, everything);
+      } else {
+        database.query("ALTER ROLE " + PostgresServer.ADMINISTRATOR + " PASSWORD 'changed'");
+        halfRemovedDatabase(cluster, presentKeys, product == Product.OPENBAO ? "team/child/" : "");
+      }
     }
   }
 

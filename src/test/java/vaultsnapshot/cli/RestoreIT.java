@@ -214,7 +214,7 @@ final class RestoreIT {
           cli(single, "single").run("restore", stagingSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
-          .contains("It is unclear whether the cluster was changed", "no other node is active");
+          .contains("It is unclear whether the cluster was changed", "for example a full disk");
     }
   }
 
