@@ -7,8 +7,6 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.Login;
-import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.errors.ExplainedException;
@@ -19,7 +17,6 @@ import vaultsnapshot.terminal.TextTable;
 import vaultsnapshot.vault.RaftPeer;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
-import vaultsnapshot.vault.discovery.ActiveNode;
 import vaultsnapshot.vault.discovery.SealStatus;
 import vaultsnapshot.vault.http.VaultException;
 
@@ -39,9 +36,9 @@ final class RaftCommand {
 
   @Command(name = "peers", mixinStandardHelpOptions = true, description = "List the members.")
   int peers() throws InvalidInputException, VaultException, InterruptedException {
-    try (VaultClient vault = new VaultClient(settings(), Deadlines.lookUp())) {
+    try (VaultClient vault = ClusterLogin.connect(context)) {
       TextTable table = new TextTable().row("NODE", "ADDRESS", "STATE", "VOTER");
-      for (RaftPeer peer : logIn(vault).raft().peers()) {
+      for (RaftPeer peer : ClusterLogin.logIn(context, vault).raft().peers()) {
         String state = peer.leader() ? "leader" : "follower";
         table.row(peer.nodeId(), peer.address(), state, Boolean.toString(peer.voter()));
       }
@@ -58,8 +55,8 @@ final class RaftCommand {
       @Parameters(paramLabel = "NODE", description = "The member's name, as 'raft peers' shows it.")
           String nodeId)
       throws IOException, InterruptedException {
-    try (VaultClient vault = new VaultClient(settings(), Deadlines.lookUp())) {
-      VaultSession cluster = logIn(vault);
+    try (VaultClient vault = ClusterLogin.connect(context)) {
+      VaultSession cluster = ClusterLogin.logIn(context, vault);
       URI node = cluster.node().address();
       // Vault accepts unknown names and answers with success.
       List<String> members = cluster.raft().peers().stream().map(RaftPeer::nodeId).toList();
@@ -135,14 +132,5 @@ final class RaftCommand {
     VaultSettings settings = VaultVariables.settings(environment);
     environment.problems().throwIfAny("Settings");
     return settings;
-  }
-
-  private VaultSession logIn(VaultClient vault)
-      throws InvalidInputException, VaultException, InterruptedException {
-    ActiveNode node = vault.findActiveNode();
-    Environment environment = context.environment();
-    Secret token = new Secret(VaultVariables.token(environment));
-    environment.problems().throwIfAny("Settings");
-    return vault.login(node, new Login.Token(token));
   }
 }

@@ -14,9 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.Secret;
-import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
@@ -33,7 +30,6 @@ import vaultsnapshot.selection.SnapshotSelector;
 import vaultsnapshot.selection.SnapshotUnsealer;
 import vaultsnapshot.selection.TemporarySnapshot;
 import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.terminal.StandardInput;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.VaultClient;
@@ -120,16 +116,11 @@ final class RecoverCommand implements Callable<Integer> {
     if (target.isPresent() && paths.size() > 1) {
       throw new InvalidInputException("--to", List.of("needs a single PATH"));
     }
-    Environment environment = context.environment();
-    Secret token = new Secret(VaultVariables.token(environment));
-    VaultSettings settings = VaultVariables.settings(environment);
-    environment.problems().throwIfAny("Settings");
-    URI address = settings.addresses().getFirst();
-    try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
-      SealStatus cluster = vault.system().sealStatus(address);
+    try (VaultClient vault = ClusterLogin.connect(context)) {
+      SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
       RecoveryRequest request =
           new RecoveryRequest(
-              vault.data(token, namespace()),
+              vault.data(ClusterLogin.token(context), namespace()),
               paths.stream().map(path -> Selection.of(path, target)).toList(),
               excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList(),
               version,

@@ -10,11 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.archive.SnapshotMeta;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.Login;
-import vaultsnapshot.config.Secret;
-import vaultsnapshot.config.VaultSettings;
-import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
@@ -93,8 +88,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
     try (VaultClient vault = connect();
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
-      Secret token = new Secret(VaultVariables.token(context.environment()));
-      VaultSession cluster = vault.login(vault.findActiveNode(), new Login.Token(token));
+      VaultSession cluster = ClusterLogin.logIn(context, vault);
       TargetCluster target = TargetCluster.read(cluster);
       if (newCluster) {
         target.requireNew();
@@ -117,15 +111,11 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private VaultClient connect() throws InvalidInputException {
-    Environment environment = context.environment();
-    VaultVariables.token(environment);
-    VaultSettings settings = VaultVariables.settings(environment);
     try {
-      environment.problems().throwIfAny("Settings");
+      return ClusterLogin.connect(context);
     } catch (InvalidInputException incomplete) {
       throw CatalogConnection.explain(incomplete, argument);
     }
-    return new VaultClient(settings, Deadlines.transfer());
   }
 
   /**

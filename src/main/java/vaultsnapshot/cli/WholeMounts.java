@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
-import vaultsnapshot.config.Login;
-import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.MountMerge;
@@ -62,9 +60,7 @@ final class WholeMounts {
   }
 
   private VaultSession logIn(VaultClient client) throws IOException, InterruptedException {
-    VaultClient vault = client.until(Deadlines.transfer());
-    Secret token = new Secret(VaultVariables.token(context.environment()));
-    return vault.login(vault.findActiveNode(), new Login.Token(token));
+    return ClusterLogin.logIn(context, client.until(Deadlines.transfer()));
   }
 
   /** Asks, and brings the mounts back. Returns whether all of them work. */

@@ -16,8 +16,9 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   private final OpenSnapshot snapshot;
   private final Set<String> removed = new HashSet<>();
 
-  /** Values by their keys, in the order of the archive. */
-  private final TreeMap<byte[], byte[]> added = new TreeMap<>(Arrays::compareUnsigned);
+  /** New entries by their keys or folders, in the order of the archive. */
+  private final TreeMap<byte[], RewrittenArchive.Entries> added =
+      new TreeMap<>(Arrays::compareUnsigned);
 
   ChangedEntries(OpenSnapshot snapshot) {
     this.snapshot = snapshot;
@@ -31,7 +32,13 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   /** Replaces an entry with a value as it is stored. An empty value removes it. */
   void replace(String key, Optional<byte[]> value) {
     remove(key);
-    value.ifPresent(stored -> added.put(key.getBytes(StandardCharsets.UTF_8), stored));
+    value.ifPresent(stored -> replace(key, out -> RewrittenArchive.writeEntry(out, key, stored)));
+  }
+
+  /** Replaces a folder with entries that can be too many for memory. */
+  void replace(String folder, RewrittenArchive.Entries entries) {
+    remove(folder);
+    added.put(folder.getBytes(StandardCharsets.UTF_8), entries);
   }
 
   /** Adds or replaces an entry, and encrypts it with the snapshot's key. */
@@ -55,7 +62,7 @@ final class ChangedEntries implements RewrittenArchive.Entries {
 
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    TreeMap<byte[], byte[]> pending = new TreeMap<>(added);
+    TreeMap<byte[], RewrittenArchive.Entries> pending = new TreeMap<>(added);
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
         String key = reader.key();
@@ -68,10 +75,10 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     moveTo(out, pending);
   }
 
-  private static void moveTo(OutputStream out, Map<byte[], byte[]> entries) throws IOException {
-    for (Map.Entry<byte[], byte[]> entry : entries.entrySet()) {
-      String key = new String(entry.getKey(), StandardCharsets.UTF_8);
-      RewrittenArchive.writeEntry(out, key, entry.getValue());
+  private static void moveTo(OutputStream out, Map<byte[], RewrittenArchive.Entries> entries)
+      throws IOException {
+    for (RewrittenArchive.Entries next : entries.values()) {
+      next.writeTo(out);
     }
     entries.clear();
   }

@@ -5,11 +5,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.archive.DamagedArchiveException;
@@ -50,7 +47,7 @@ public final class MountMerge {
     this.mounts = mounts;
     requireSameCluster(beforePause);
     MountConflicts.findRemains(beforePause, namespace, mounts);
-    ReplacedFolders.copyOf(beforePause.archive(), QUOTAS).writeTo(quotas);
+    copy(beforePause, QUOTAS, quotas);
     hashOfMounts = hash(older.archive(), inFoldersOf(mounts));
   }
 
@@ -82,7 +79,7 @@ public final class MountMerge {
 
   /** Writes the present data without the pause. */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
-    write(paused, Map.of(QUOTAS, quotas::writeTo), out);
+    writeWithoutPause(paused, new ChangedEntries(paused), out);
   }
 
   /**
@@ -93,32 +90,28 @@ public final class MountMerge {
   public void writeMerged(OpenSnapshot paused, OutputStream out, SealedSnapshot.Archive written)
       throws IOException {
     List<Mount> remains = MountConflicts.findRemains(paused, namespace, mounts);
-    Map<String, RewrittenArchive.Entries> folders = new HashMap<>();
-    new MountTables(paused, source.folder())
-        .replace(remains, mounts)
-        .forEach((key, value) -> folders.put(key, entry(key, value)));
-    remains.forEach(old -> folders.put(source.folderOf(old), _ -> {}));
-    mounts.stream()
-        .map(source::folderOf)
-        .forEach(folder -> folders.put(folder, ReplacedFolders.copyOf(older.archive(), folder)));
-    folders.put(QUOTAS, quotas::writeTo);
-    write(paused, folders, out);
+    ChangedEntries changes = new ChangedEntries(paused);
+    new MountTables(paused, source.folder()).replace(remains, mounts).forEach(changes::replace);
+    remains.forEach(old -> changes.remove(source.folderOf(old)));
+    for (Mount mount : mounts) {
+      changes.replace(source.folderOf(mount), to -> copy(older, source.folderOf(mount), to));
+    }
+    writeWithoutPause(paused, changes, out);
     check(paused, remains, written);
   }
 
-  private static void write(
-      OpenSnapshot paused, Map<String, RewrittenArchive.Entries> folders, OutputStream out)
+  private void writeWithoutPause(OpenSnapshot paused, ChangedEntries changes, OutputStream out)
       throws IOException {
-    new RewrittenArchive(paused, paused, new ReplacedFolders(paused.archive(), folders))
-        .writeTo(out);
+    changes.replace(QUOTAS, quotas::writeTo);
+    new RewrittenArchive(paused, paused, changes).writeTo(out);
   }
 
-  private static RewrittenArchive.Entries entry(String key, Optional<byte[]> value) {
-    return out -> {
-      if (value.isPresent()) {
-        RewrittenArchive.writeEntry(out, key, value.get());
+  private static void copy(OpenSnapshot from, String folder, OutputStream to) throws IOException {
+    try (EntryReader reader = new EntryReader(from.archive().open())) {
+      while (reader.next(folder)) {
+        RewrittenArchive.writeEntry(to, reader.entry());
       }
-    };
+    }
   }
 
   /** Vault accepts any entries, also those with which it can never start again. */

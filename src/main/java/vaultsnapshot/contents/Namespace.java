@@ -74,7 +74,7 @@ public final class Namespace {
     for (Map.Entry<String, byte[]> entry : snapshot.entries().entrySet()) {
       String key = entry.getKey();
       if (key.startsWith(parent + LIST)) {
-        JsonObject child = Keyring.parse(key, snapshot.keyring().decrypt(key, entry.getValue()));
+        JsonObject child = snapshot.json(key, entry.getValue());
         String folder = "namespaces/" + child.get("uuid").getAsString() + "/";
         folders.put(child.get("path").getAsString(), folder);
         if (!hasOwnKeys(snapshot, folder)) {

@@ -33,7 +33,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     for (Map.Entry<String, byte[]> entry : snapshot.entries().entrySet()) {
       String key = entry.getKey();
       if (key.startsWith(VERSIONS)) {
-        JsonObject json = Keyring.parse(key, snapshot.keyring().decrypt(key, entry.getValue()));
+        JsonObject json = snapshot.json(key, entry.getValue());
         Instant installed =
             OffsetDateTime.parse(json.get("TimestampInstalled").getAsString()).toInstant();
         if (installed.isAfter(newest)) {

@@ -34,12 +34,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     }
   }
 
-  /** Reads the seal from the beginning of an archive, without verifying it. */
-  public static Seal readSeal(InputStream archive) throws IOException {
-    return readBeginning(archive).seal();
-  }
-
-  /** Reads enough of an archive to know the seal and the product. */
+  /** Reads enough of an archive to know the seal and the product, without verifying it. */
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {

@@ -80,7 +80,7 @@ public final class KmsKeyChange {
       throws IOException, InterruptedException {
     try (InputStream in =
         SnapshotInBucket.select(store, earlier.name().key()).open(Deadlines.lookUp())) {
-      Seal other = SnapshotOrigin.readSeal(in);
+      Seal other = SnapshotOrigin.readBeginning(in).seal();
       return other.hasKeyOf(seal)
           ? Optional.empty()
           : Optional.of(other.keyId().isEmpty() ? other.type() : other.keyId());

@@ -60,7 +60,7 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Reads the seal, which needs no key. */
   Seal seal() throws IOException {
-    return SnapshotOrigin.readSeal(file.open());
+    return SnapshotOrigin.readBeginning(file.open()).seal();
   }
 
   /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */

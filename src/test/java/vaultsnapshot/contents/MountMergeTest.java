@@ -182,15 +182,9 @@ final class MountMergeTest {
   /** Returns the present snapshot with one more entry. */
   private static OpenSnapshot withEntry(OpenSnapshot present, String key, String content)
       throws IOException {
-    byte[] value = present.keyring().encrypt(key, content.getBytes(StandardCharsets.UTF_8));
-    return open(
-        write(
-            new RewrittenArchive(
-                present,
-                present,
-                new ReplacedFolders(
-                    present.archive(),
-                    Map.of(key, out -> RewrittenArchive.writeEntry(out, key, value))))));
+    ChangedEntries changes = new ChangedEntries(present);
+    changes.put(key, content.getBytes(StandardCharsets.UTF_8));
+    return open(write(new RewrittenArchive(present, present, changes)));
   }
 
   private static OpenSnapshot open(byte[] archive) throws IOException {

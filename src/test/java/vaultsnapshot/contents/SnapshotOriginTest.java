@@ -23,7 +23,8 @@ final class SnapshotOriginTest {
     ArchiveVerifier.verify(new ByteArrayInputStream(archive), origin);
     assertThat(origin.seal()).extracting(Seal::type, Seal::keyId).containsExactly(type, keyId);
     assertThat(origin.engineIds()).isNotEmpty().allMatch(id -> id.matches("[0-9a-f-]{36}"));
-    assertThat(SnapshotOrigin.readSeal(new ByteArrayInputStream(archive))).isEqualTo(origin.seal());
+    assertThat(SnapshotOrigin.readBeginning(new ByteArrayInputStream(archive)).seal())
+        .isEqualTo(origin.seal());
   }
 
   @Test
