@@ -48,6 +48,8 @@
 
     <!-- Tests with the tag docker need Docker, so they don't run by default. -->
     <excludedGroups>docker</excludedGroups>
+    <!-- Runs of the integration tests that happen at the same time need different names for their files. -->
+    <it.run>failsafe</it.run>
 
     <!-- Lambda's java25 runtime uses these flags. The integration tests run the function with them. -->
     <lambda.jvm.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</lambda.jvm.flags>
@@ -376,6 +378,7 @@
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             <arg>-J--enable-native-access=ALL-UNNAMED</arg>
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -591,8 +594,10 @@
             <version>${surefire.version}</version>
             <configuration>
               <trimStackTrace>false</trimStackTrace>
-              <!-- The tests mostly wait for elections. The optimising compiler would only take time from the servers. -->
-              <forkCount>3</forkCount>
+              <reportsDirectory>${project.build.directory}/${it.run}-reports</reportsDirectory>
+              <summaryFile>${project.build.directory}/${it.run}-reports/summary.xml</summaryFile>
+              <tempDir>${it.run}-temp</tempDir>
+              <!-- The optimising compiler would only take time from the servers. -->
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
               <systemPropertyVariables>
                 <lambda.jvm.flags>${lambda.jvm.flags}</lambda.jvm.flags>

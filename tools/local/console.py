@@ -1,5 +1,6 @@
 """Runs long commands. Prints their progress, and writes their output to log files."""
 
+import concurrent.futures
 import os
 import signal
 import subprocess
@@ -12,13 +13,18 @@ LOG_TAIL_LINES = 40
 # Maven prints this advice after errors.
 MAVEN_ADVICE = ("[Help 1]", "-e switch", "-X switch", "For more information about", "mvn spotless:apply")
 
+# Signals interrupt only the main thread. It stops the commands of the others.
+_running = set()
+_stopping = threading.Event()
+
 
 class ScriptError(Exception):
     """Stops the script. The message says what failed and, if known, how to fix it."""
 
 
 def say(text=""):
-    print(text, flush=True)
+    # A single write, so that the lines of several threads don't mix.
+    print(f"{text}\n", end="", flush=True)
 
 
 def run(title, command, log, env=None, cwd=None, on_line=None):
@@ -46,6 +52,18 @@ def run_unchecked(title, command, log, env=None, cwd=None, on_line=None):
     return code
 
 
+def run_together(*steps):
+    """Calls functions at the same time, and returns their results. An exception or Ctrl-C stops the commands of all."""
+    with concurrent.futures.ThreadPoolExecutor(len(steps)) as threads:
+        try:
+            return [done.result() for done in concurrent.futures.as_completed(map(threads.submit, steps))]
+        except BaseException:
+            _stopping.set()
+            for process in list(_running):
+                _stop_group(process)
+            raise
+
+
 def tail(log):
     return "\n".join(log.read_text(errors="replace").splitlines()[-LOG_TAIL_LINES:])
 
@@ -69,7 +87,10 @@ def _write_output(command, out, env, cwd, on_line):
     # In a new session, Ctrl-C reaches only this script, which then stops the whole process group.
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                text=True, errors="replace", env=env, cwd=cwd, start_new_session=True)
+    _running.add(process)
     try:
+        if _stopping.is_set():
+            raise KeyboardInterrupt
         for line in process.stdout:
             out.write(line)
             text = on_line(line) if on_line else None
@@ -78,6 +99,7 @@ def _write_output(command, out, env, cwd, on_line):
         return process.wait()
     finally:
         _stop_group(process)
+        _running.remove(process)
 
 
 def _stop_group(process):

@@ -33,7 +33,7 @@ class Counts:
 
 
 def delete_reports(folder):
-    for report in folder.glob("TEST-*.xml"):
+    for report in folder.glob("*.xml"):
         report.unlink()
 
 

@@ -33,7 +33,6 @@ import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCluster;
 
 /** Runs the packaged command line with a real OpenBao and a local S3. */
-@Tag("both-products")
 final class CommandLineIT {
   private static final String VAULT = "src/test/resources/vault-1.21.4/snapshot.snap";
 
@@ -55,6 +54,7 @@ final class CommandLineIT {
   }
 
   @Test
+  @Tag("both-products")
   void snapshotIsListedVerifiedAndRestored() throws IOException {
     Map<String, String> environment = new HashMap<>(environment("prod"));
     environment.put("VAULT_ADDR", openBao.vaultAddress());

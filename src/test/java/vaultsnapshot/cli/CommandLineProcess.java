@@ -17,11 +17,14 @@ import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCa;
 import vaultsnapshot.local.Waiting;
+import vaultsnapshot.local.WorkFolder;
 
 /** Runs the packaged command line in its own process. */
 public final class CommandLineProcess {
   /** Ends a run that hangs. Normal runs take a few seconds. */
   private static final long TIMEOUT_MINUTES = 5;
+
+  private static Path classCache;
 
   private final Path folder;
   private final Map<String, String> environment;
@@ -55,12 +58,29 @@ public final class CommandLineProcess {
   }
 
   Running start(String... arguments) {
+    return startWith("-XX:SharedArchiveFile=" + classCache(), arguments);
+  }
+
+  /** Like the cache in a release, this saves a third of each start. */
+  private static synchronized Path classCache() {
+    if (classCache == null) {
+      WorkFolder cache = WorkFolder.temporary("classes");
+      classCache = cache.resolve("classes.jsa");
+      new CommandLineProcess(cache.path(), Map.of("SNAPSHOT_BUCKET", "missing"))
+          .startWith("-XX:ArchiveClassesAtExit=" + classCache, "list")
+          .await();
+    }
+    return classCache;
+  }
+
+  private Running startWith(String cacheOption, String... arguments) {
     LocalAws aws = LocalAws.shared();
     List<String> command = new ArrayList<>();
     // A shell ignores SIGINT for background jobs, and the JVM would inherit that.
     command.addAll(List.of("env", "--default-signal=INT"));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:TieredStopAtLevel=1");
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xlog:disable", cacheOption));
     command.add("-Djavax.net.ssl.trustStore=" + aws.trustStore());
     command.add("-Djavax.net.ssl.trustStorePassword=" + LocalCa.TRUST_STORE_PASSWORD);
     command.addAll(List.of("-jar", InstalledTools.commandLineJar().toString()));

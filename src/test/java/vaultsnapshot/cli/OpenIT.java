@@ -39,7 +39,6 @@ import vaultsnapshot.local.TcpListener;
 import vaultsnapshot.local.Waiting;
 
 /** Opens a snapshot in a temporary server while its cluster runs. */
-@Tag("both-products")
 final class OpenIT {
   private static final String OWN_TOKEN = "token-of-the-own-cluster";
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -149,6 +148,7 @@ final class OpenIT {
   }
 
   @Test
+  @Tag("both-products")
   void dataCanBeUsedAsInTheCluster() {
     data.assertUsable(admin);
     assertThat(admin.get("versions/data/db?version=1").data().getAsJsonObject("data").get("value"))
@@ -160,6 +160,7 @@ final class OpenIT {
   }
 
   @Test
+  @Tag("both-products")
   void serverContactsNoOtherSystem() throws IOException {
     assertThat(Files.readString(opened.err()))
         .contains(

@@ -38,10 +38,10 @@ final class VaultVariablesTest {
 
   @Test
   void baoVariableReplacesUnsetVaultVariable() {
-    assertThat(run(Map.of("BAO_ADDR", bao, "VAULT_ADDR", " "), "raft", "peers"))
+    assertThat(run(Map.of("BAO_TOKEN", "t", "BAO_ADDR", bao, "VAULT_ADDR", " "), "raft", "peers"))
         .isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains(bao + " (");
-    assertThat(run(Map.of("BAO_ADDR", bao, "VAULT_ADDR", vault), "raft", "peers"))
+    assertThat(run(Map.of("BAO_TOKEN", "t", "BAO_ADDR", bao, "VAULT_ADDR", vault), "raft", "peers"))
         .isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains(vault + " (").doesNotContain(bao);
   }
