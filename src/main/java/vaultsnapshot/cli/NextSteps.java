@@ -34,7 +34,7 @@ final class NextSteps {
 
   /** Returns how to find the snapshots from before a restore that began at this time. */
   static String otherSnapshot(Instant begin) {
-    return "If this was the wrong snapshot, don't restore 'newest', which soon has this data too. Restore %s for the last snapshot before this restore, or an earlier time."
+    return "If this was the wrong snapshot, don't restore 'newest', which soon has this data too. Take one from before %s in 'vault-snapshot list'."
         .formatted(begin.truncatedTo(ChronoUnit.SECONDS));
   }
 
@@ -49,24 +49,26 @@ final class NextSteps {
     %s%s
     %s To check the cluster, run:
       export VAULT_ADDR=%s
-      vault operator raft list-peers\
+      %s operator raft list-peers\
     """
         .formatted(
             report.isEmpty() ? "Restored.\n" : "Restored, except for this:\n" + report,
-            restarts(restore.nodesToRestart(), plan.target().seal()),
+            restarts(plan, restore.nodesToRestart()),
             rewritten
-                ? "The cluster's own unseal keys and root tokens still work."
+                ? "The cluster's own unseal keys and root tokens still work, and so do the snapshot's users."
                 : "Log in with a token or user from before the snapshot.",
-            word(plan.target().address()));
+            word(plan.target().address()),
+            program(plan));
   }
 
-  private static String restarts(List<URI> nodes, Seal seal) {
+  private static String restarts(RestorePlan plan, List<URI> nodes) {
+    Seal seal = plan.target().seal();
     if (nodes.isEmpty()) {
       return "No node needs a restart.";
     }
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
         + nodes.stream()
-            .map(node -> "\n  " + restart(node) + "\n  " + unseal(node, seal))
+            .map(node -> "\n  " + restart(plan, node) + "\n  " + unseal(plan, node, seal))
             .collect(Collectors.joining());
   }
 
@@ -85,28 +87,34 @@ final class NextSteps {
         .formatted(
             sealed ? "The node took the snapshot and sealed itself." : "Restored.",
             (RestoreTexts.newSeal(plan) + " Restart Vault:").strip(),
-            restart(node),
+            restart(plan, node),
             seal.isShamir()
                 ? "Unseal it with the keys that were valid when the snapshot was taken"
                 : "Check that it has unsealed itself",
-            unseal(node, seal),
+            unseal(plan, node, seal),
             seal.isShamir() ? ", and unseal it with the same keys" : "",
             word(node));
   }
 
-  private static String restart(URI node) {
+  private static String restart(RestorePlan plan, URI node) {
     return "ssh "
         + Printable.shellWord(VaultAddressParser.host(node))
-        + " sudo systemctl restart vault";
+        + " sudo systemctl restart "
+        + (plan.target().openBao() ? "openbao" : "vault");
   }
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */
-  private static String unseal(URI node, Seal seal) {
-    return (seal.isShamir() ? "vault operator unseal -address=" : "vault status -address=")
+  private static String unseal(RestorePlan plan, URI node, Seal seal) {
+    return program(plan)
+        + (seal.isShamir() ? " operator unseal -address=" : " status -address=")
         + word(node);
   }
 
   private static String word(URI node) {
     return Printable.shellWord(node.toString());
+  }
+
+  private static String program(RestorePlan plan) {
+    return plan.target().openBao() ? "bao" : "vault";
   }
 }

@@ -137,7 +137,7 @@ final class RestoreCommand implements Callable<Integer> {
           "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
               .formatted(RestoreTexts.origin(snapshot, plan)));
     }
-    context.out().println(RestoreTexts.whyRewritten(plan));
+    context.out().println(RestoreTexts.whyRewritten(plan, copy));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
         OpenSnapshot source =
             SnapshotUnsealer.unseal(context, file.read(), "the snapshot's unseal key");

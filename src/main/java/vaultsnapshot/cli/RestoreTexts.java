@@ -116,7 +116,7 @@ final class RestoreTexts {
       return plan.source() != RestorePlan.Source.TARGET
               && !plan.target().openBao()
               && plan.target().addresses().size() > 1
-          ? "If the snapshot's nodes still run, stop them or add --copy. Otherwise, this cluster's standbys contact them, and then leave this cluster."
+          ? "If the snapshot's nodes still run, stop them first. Otherwise, this cluster's standbys contact them, and then leave this cluster."
           : "";
     }
     if (!plan.target().plugins().isKnown()) {
@@ -159,11 +159,16 @@ final class RestoreTexts {
   }
 
   /** Returns why the command asks for unseal keys. */
-  static String whyRewritten(RestorePlan plan) {
+  static String whyRewritten(RestorePlan plan, boolean copy) {
     String why =
-        plan.source() == RestorePlan.Source.TARGET
-            ? "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore."
-            : "The snapshot comes from another cluster.";
+        switch (plan.source()) {
+          case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
+          case OTHER_NODES -> "The snapshot was taken on other nodes.";
+          case TARGET ->
+              copy
+                  ? "The snapshot seems to come from this cluster itself. If so, leave out --copy, which removes its leases and audit devices."
+                  : "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore.";
+        };
     return why
         + " The command rewrites the snapshot, so that this cluster keeps its present keys and root tokens. This needs the unseal keys or KMS keys of both.";
   }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -80,7 +81,7 @@ final class WholeMounts {
       RestoredMount.requirePlugins(target.plugins(), mounts);
       printPlan(takenAt, mounts);
       HostConfirmation.require(context, target, confirmed, "pause this cluster", Optional.empty());
-      run(restore, merge, present);
+      run(restore, merge, present, target.address());
     }
     DataApi api = logIn(vault).data(namespace);
     List<String> problems = new ArrayList<>();
@@ -116,7 +117,7 @@ final class WholeMounts {
     }
   }
 
-  private void run(PausedRestore restore, MountMerge merge, OpenSnapshot present)
+  private void run(PausedRestore restore, MountMerge merge, OpenSnapshot present, URI node)
       throws IOException, InterruptedException {
     Path backup = PresentData.createFile(context);
 
@@ -132,8 +133,10 @@ final class WholeMounts {
         context
             .out()
             .println(
-                "To go back, and lose all later writes, run: vault-snapshot restore "
-                    + Printable.shellWord(backup.toString()));
+                "To go back, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
+                    .formatted(
+                        Printable.shellWord(node.toString()),
+                        Printable.shellWord(backup.toString())));
       }
     }
   }

@@ -22,6 +22,9 @@ final class ProductConversion {
   private static final Pattern OPENBAOS_POLICY_WORDS =
       policyWords("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
 
+  private static final Pattern STRING_OR_COMMENT =
+      Pattern.compile("(\"(?:\\\\.|[^\"\\\\])*+\")|#.*|//.*|(?s:/\\*.*?\\*/)");
+
   private final ServerVersion target;
   private final ChangedEntries changes;
   private final RewriteReport report;
@@ -67,7 +70,9 @@ final class ProductConversion {
     if (!TransitBackups.convert(key, target.openBao())) {
       leaveOut(entry.key(), entry.pathIn("keys/"));
       changes.remove(entry.folder() + entry.name().replaceFirst("policy/", "archive/"));
-    } else if (key.get("type").getAsInt() != type) {
+      return;
+    }
+    if (key.get("type").getAsInt() != type) {
       changes.put(entry.key(), key);
     }
     if (!target.openBao() && Json.flag(key, "soft_deleted").orElse(false)) {
@@ -80,7 +85,7 @@ final class ProductConversion {
   private void checkPolicy(MountEntry entry) throws IOException {
     JsonObject policy = entry.json().read();
     String path = entry.pathIn("policies/acl/");
-    String rules = Json.text(policy, "Raw").orElse("").replaceAll("(?m)^\\s*(#|//).*", "");
+    String rules = STRING_OR_COMMENT.matcher(Json.text(policy, "Raw").orElse("")).replaceAll("$1");
     Matcher unknown =
         (target.openBao() ? VAULTS_POLICY_WORDS : OPENBAOS_POLICY_WORDS).matcher(rules);
     while (unknown.find()) {
@@ -119,6 +124,7 @@ final class ProductConversion {
     String folder = settings.folder() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
         .forEach(name -> changes.remove(folder + name));
+    defaultSshIssuer = List.of();
     String defaultId = Json.text(settings.json().read(), "default").orElse("");
     for (JsonObject issuer : sshIssuers) {
       String id = issuer.get("id").getAsString();

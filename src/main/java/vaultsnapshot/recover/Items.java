@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * All items of one kind in an engine of a snapshot, such as its secrets. There can be too many to
- * keep them in memory.
+ * keep them in memory. {@code RecoveryRequest.itemReader} lists the kinds.
  */
 interface Items {
   /** Receives items, one at a time. */

@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import vaultsnapshot.contents.KvMount;
+import vaultsnapshot.contents.KvSecrets;
 import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.Namespace;
@@ -30,9 +31,11 @@ public record RecoveryRequest(
     Optional<Long> version,
     boolean overwrite,
     boolean whole) {
-  /** The types whose data the API can write back, so that the cluster needn't pause. */
-  private static final Set<String> WRITABLE =
-      Set.of("kv", "generic", "transit", "pki", "system", "ns_system");
+  /** Reads the items of an engine, for the live engine that gets them. */
+  @FunctionalInterface
+  private interface ItemReader {
+    Items read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
+  }
 
   /** Returns the request for other paths. */
   public RecoveryRequest with(List<Selection> others) {
@@ -93,7 +96,8 @@ public record RecoveryRequest(
                 new MissingFromSnapshotException(
                     "%s isn't in this snapshot. Its secrets engines are: %s"
                         .formatted(typed.path(), String.join(", ", snapshot.enginePaths()))));
-    if (whole || !WRITABLE.contains(engine.type())) {
+    ItemReader reader = itemReader(snapshot, engine);
+    if (whole || reader == null) {
       requireWholeMount(snapshot, engine, typed);
       recovery.addWholeMount(engine);
       return;
@@ -105,7 +109,7 @@ public record RecoveryRequest(
         live.path().equals(named.target() + "/")
             ? Selection.of(named.path(), Optional.of(live.path()))
             : named;
-    Items items = items(snapshot, engine, selection, live);
+    Items items = reader.read(selection, live);
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
       recovery.addEngine(new MissingEngine(api, engine, live.path(), items.lostWithEngine()));
@@ -158,21 +162,18 @@ public record RecoveryRequest(
     }
   }
 
-  /** Decides how to recover data of an engine's type. */
-  private Items items(Namespace snapshot, Mount engine, Selection selection, LiveEngine live)
-      throws IOException, InterruptedException {
+  /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
+  private @Nullable ItemReader itemReader(Namespace snapshot, Mount engine) {
+    KvSecrets secrets = snapshot.kvSecrets();
     return switch (engine.type()) {
       case "kv", "generic" ->
-          KvItems.of(
-              api,
-              snapshot.kvSecrets(),
-              selection,
-              version,
-              snapshot.kvSecrets().engineSettings(engine),
-              live);
-      case "transit" -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
-      case "pki" -> new CertificateAuthorities(api, snapshot, engine, live);
-      default -> new Policies(api, snapshot.policies());
+          (selection, live) ->
+              KvItems.of(api, secrets, selection, version, secrets.engineSettings(engine), live);
+      case "transit" ->
+          (_, _) -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
+      case "pki" -> (_, live) -> new CertificateAuthorities(api, snapshot, engine, live);
+      case "system", "ns_system" -> (_, _) -> new Policies(api, snapshot.policies());
+      default -> null;
     };
   }
 
