@@ -153,7 +153,9 @@ public final class Backup {
     }
     try {
       int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());
-      log.info("Old snapshots tagged, so that they expire", field("count", tagged));
+      if (tagged > 0) {
+        log.info("Old snapshots tagged, so that they expire", field("count", tagged));
+      }
     } catch (IOException | RuntimeException failure) {
       log.warn(
           "Not all old snapshots could be tagged. They are kept until a later backup tags them.",

@@ -207,7 +207,15 @@ final class RecoverCommand implements Callable<Integer> {
     });
     rest.get()
         .selections()
-        .forEach(path -> context.err().println("No older snapshot has " + path.path()));
+        .forEach(path ->
+            context
+                .err()
+                .println(
+                    "No older snapshot has "
+                        + path.path()
+                        + (path.path().matches("[^/]+/?")
+                            ? ". For a login method, begin with auth/."
+                            : "")));
     return rest.get().selections().isEmpty();
   }
 

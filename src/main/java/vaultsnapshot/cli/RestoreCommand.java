@@ -142,6 +142,9 @@ final class RestoreCommand implements Callable<Integer> {
         OpenSnapshot source =
             SnapshotUnsealer.unseal(context, file.read(), "the snapshot's unseal key");
         StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
+      if (copy) {
+        plan.requireOtherCluster(source);
+      }
       PresentData.download(context, cluster, present);
       SealedSnapshot sealed = new SealedSnapshot(() -> new BufferedInputStream(present.open()));
       try (OpenSnapshot target =

@@ -166,7 +166,7 @@ final class RestoreTexts {
           case OTHER_NODES -> "The snapshot was taken on other nodes.";
           case TARGET ->
               copy
-                  ? "The snapshot seems to come from this cluster itself. If so, leave out --copy, which removes its leases and audit devices."
+                  ? "The snapshot has the same nodes as this cluster."
                   : "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore.";
         };
     return why

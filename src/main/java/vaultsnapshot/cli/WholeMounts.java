@@ -83,6 +83,7 @@ final class WholeMounts {
       HostConfirmation.require(context, target, confirmed, "pause this cluster", Optional.empty());
       run(restore, merge, present, target.address());
     }
+    context.out().println("The data is back. Checking that it works.");
     DataApi api = logIn(vault).data(namespace);
     List<String> problems = new ArrayList<>();
     for (Mount mount : mounts) {

@@ -98,6 +98,14 @@ final class DataFilter {
       String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
       if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
         kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
+        if (purpose == Purpose.COPY
+            && !mount.isLogin()
+            && mount.hasUserData()
+            && !mount.isSelfContained()) {
+          report.addTask(
+              "Until you change their connections, requests to these engines change the original's systems",
+              namespace + mount.path());
+        }
         if (mount.hasUserData() && !mount.isBuiltIn()) {
           checkPlugin(mount.plugin(), namespace + mount.path());
         }
@@ -173,7 +181,7 @@ final class DataFilter {
       changes.remove(entry.folder() + "expire/");
       // The rest of the path has a folder for each user or role.
       String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
-      report.addLeftOut("Leases, and tokens that expire", namespace + issuer);
+      report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
     } else if (entry.mount().isOwnWork(entry.name())) {
       changes.remove(entry.key());
       if (entry.name().startsWith("static-role")) {

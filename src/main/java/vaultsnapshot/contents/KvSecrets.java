@@ -84,14 +84,15 @@ public final class KvSecrets {
    * Reads the newest version of each secret in a folder, except deleted secrets.
    *
    * @param folder a path that ends with a slash
+   * @return the paths of the deleted secrets
    * @throws MissingFromSnapshotException if there is none
    */
-  public void readFolder(String folder, Receiver receiver)
+  public List<String> readFolder(String folder, Receiver receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(folder);
     String names = folder.substring(mount.path().length());
     AtomicInteger found = new AtomicInteger();
-    AtomicInteger deleted = new AtomicInteger();
+    List<String> deleted = new ArrayList<>();
     Receiver counter =
         (path, secret) -> {
           found.incrementAndGet();
@@ -103,7 +104,7 @@ public final class KvSecrets {
               (metadata, takenAt) -> {
                 boolean isInFolder = metadata.name().startsWith(names);
                 if (isInFolder && metadata.isDeleted(takenAt)) {
-                  deleted.incrementAndGet();
+                  deleted.add(mount.path() + metadata.name());
                   return Optional.empty();
                 }
                 return isInFolder ? Optional.of(metadata.currentVersion()) : Optional.empty();
@@ -113,12 +114,13 @@ public final class KvSecrets {
       readUnversioned(mount, names, counter);
     }
     if (found.get() == 0) {
-      throw deleted.get() > 0
+      throw !deleted.isEmpty()
           ? new MissingFromSnapshotException(
               "All %d secrets in %s were deleted before the snapshot was taken."
-                  .formatted(deleted.get(), folder))
+                  .formatted(deleted.size(), folder))
           : notFound(folder);
     }
+    return deleted;
   }
 
   private void readUnversioned(KvMount mount, String names, Receiver receiver)
@@ -226,7 +228,7 @@ public final class KvSecrets {
     }
     if (similar.contains(withoutData)) {
       return new ExplainedException(
-          "%s isn't in this snapshot, but %s is. Omit the part of the API's path."
+          "%s isn't in this snapshot, but %s is. Type the path without 'data/' or 'metadata/'."
               .formatted(path, withoutData));
     }
     return new MissingFromSnapshotException(

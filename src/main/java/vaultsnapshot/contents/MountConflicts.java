@@ -56,7 +56,7 @@ final class MountConflicts {
   private static void requireUnused(Namespace live, Mount mount) throws IOException {
     if (!mount.isHalfRemoved() && !live.isEmpty(mount)) {
       throw new ExplainedException(
-          "Vault has %s, with data, so it isn't replaced. If you need neither this data nor its leases and tokens, first run: vault %s disable %s"
+          "Vault has %s, with data, so nothing was changed. If you have just recovered it, leave it out. If you need neither this data nor its leases and tokens, first run: vault %s disable %s"
               .formatted(
                   Printable.line(mount.path()),
                   mount.isLogin() ? "auth" : "secrets",

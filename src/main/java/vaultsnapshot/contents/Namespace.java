@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.text.Printable;
 
@@ -103,13 +102,9 @@ public final class Namespace {
     return mounts;
   }
 
-  private Stream<Mount> engines() {
-    return mounts.stream().filter(mount -> !mount.isLogin());
-  }
-
-  /** Returns the paths of the engines that users enabled. */
+  /** Returns the paths of the engines and login methods that users enabled. */
   public List<String> enginePaths() {
-    return engines()
+    return mounts.stream()
         .filter(Mount::hasUserData)
         .map(Mount::path)
         .sorted()

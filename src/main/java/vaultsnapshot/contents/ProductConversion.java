@@ -90,7 +90,7 @@ final class ProductConversion {
         (target.openBao() ? VAULTS_POLICY_WORDS : OPENBAOS_POLICY_WORDS).matcher(rules);
     while (unknown.find()) {
       report.addTask(
-          "Write these policies again without '%s', or %s refuses their tokens"
+          "Write these policies again without '%s', or %s refuses their tokens. To read them, use 'open' with the old product"
               .formatted(unknown.group().replaceAll("\\W", ""), target),
           path);
     }

@@ -3,6 +3,7 @@ package vaultsnapshot.recover;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * All items of one kind in an engine of a snapshot, such as its secrets. There can be too many to
@@ -31,5 +32,10 @@ interface Items {
   /** Names what can't be recovered if the engine itself is gone, or returns an empty text. */
   default String lostWithEngine() {
     return "";
+  }
+
+  /** Returns the paths that {@link #read} skipped, because the snapshot marks them as deleted. */
+  default Set<String> deleted() {
+    return Set.of();
   }
 }

@@ -4,6 +4,8 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import vaultsnapshot.contents.Content;
 import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
@@ -20,6 +22,7 @@ import vaultsnapshot.vault.http.VaultException;
  * @param engineSettings the settings of the snapshot's engine
  * @param engine the live engine that gets them
  * @param engineConfig the settings of the live engine, as far as the token may read them
+ * @param deleted is filled when a folder is read
  */
 record KvItems(
     DataApi api,
@@ -28,7 +31,8 @@ record KvItems(
     Optional<Long> version,
     JsonObject engineSettings,
     LiveEngine engine,
-    JsonObject engineConfig)
+    JsonObject engineConfig,
+    Set<String> deleted)
     implements Items {
   static KvItems of(
       DataApi api,
@@ -47,7 +51,8 @@ record KvItems(
               .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
     }
     JsonObject config = engine.exists() ? readConfig(api, engine) : engineSettings;
-    return new KvItems(api, secrets, selection.path(), version, engineSettings, engine, config);
+    return new KvItems(
+        api, secrets, selection.path(), version, engineSettings, engine, config, new TreeSet<>());
   }
 
   private static JsonObject readConfig(DataApi api, LiveEngine engine)
@@ -67,7 +72,8 @@ record KvItems(
   @Override
   public void read(Receiver receiver) throws IOException, InterruptedException {
     if (path.endsWith("/")) {
-      secrets.readFolder(path, (found, secret) -> receiver.accept(item(found, secret)));
+      deleted.addAll(
+          secrets.readFolder(path, (found, secret) -> receiver.accept(item(found, secret))));
     } else {
       receiver.accept(item(path, secrets.find(path, version)));
     }

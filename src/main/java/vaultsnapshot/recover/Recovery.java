@@ -141,8 +141,7 @@ public final class Recovery {
             .items()
             .read(item -> {
               Optional<String> target = source.selection().targetOf(item.path());
-              if (target.isPresent()
-                  && excluded.stream().noneMatch(all -> all.targetOf(item.path()).isPresent())) {
+              if (target.isPresent() && isWanted(item.path())) {
                 if (source.items().areOrdered()) {
                   action.run(item, target.get());
                 } else {
@@ -150,6 +149,10 @@ public final class Recovery {
                 }
               }
             }));
+  }
+
+  private boolean isWanted(String path) {
+    return excluded.stream().noneMatch(all -> all.targetOf(path).isPresent());
   }
 
   private void compare(Item item, String path, boolean named)
@@ -203,7 +206,7 @@ public final class Recovery {
             text.append(
                 "Vault has no secrets engine at %s, or your token may not use it. It will be enabled again, as with:\n  %s\n"
                     .formatted(Printable.line(engine.path()), engine.command())));
-    text.append(describeLosses());
+    text.append(describeLosses()).append(describeDeleted());
     append(text, "Missing in Vault", chosen, true);
     append(text, "Different, and will be replaced", chosen, false);
     append(text, "Different. To replace them, add --overwrite", kept, false);
@@ -225,6 +228,20 @@ public final class Recovery {
             "Of %s, %s can only be recovered with --whole.\n"
                 .formatted(Printable.line(engine.path()), engine.lost()))
         .collect(Collectors.joining());
+  }
+
+  /** People delete secrets on purpose, too, so these are no failure. */
+  private String describeDeleted() {
+    String paths =
+        sources.stream()
+            .flatMap(source -> source.items().deleted().stream())
+            .filter(this::isWanted)
+            .map(path -> "  " + Printable.line(path) + "\n")
+            .collect(Collectors.joining());
+    return paths.isEmpty()
+        ? ""
+        : "Skipped, because they were already deleted in the snapshot. To recover one, type its path:\n"
+            + paths;
   }
 
   private static void append(
@@ -297,7 +314,9 @@ public final class Recovery {
     } catch (ExplainedException outage) {
       open.keySet().forEach(path -> unrecovered.add(path, outage.getMessage()));
     }
-    return "Recovered %s.\n%s".formatted(describeResult(), describeLosses()).strip();
+    return "Recovered %s.\n%s"
+        .formatted(describeResult(), describeLosses() + describeDeleted())
+        .strip();
   }
 
   private String describeResult() {

@@ -94,7 +94,7 @@ public record RecoveryRequest(
             .engineOf(typed.asFolder().path())
             .orElseThrow(() ->
                 new MissingFromSnapshotException(
-                    "%s isn't in this snapshot. Its secrets engines are: %s"
+                    "%s isn't in this snapshot. Its engines and login methods are: %s"
                         .formatted(typed.path(), String.join(", ", snapshot.enginePaths()))));
     ItemReader reader = itemReader(snapshot, engine);
     if (whole || reader == null) {

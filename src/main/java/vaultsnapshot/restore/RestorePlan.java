@@ -1,10 +1,15 @@
 package vaultsnapshot.restore;
 
+import java.io.IOException;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.archive.SnapshotMeta;
+import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.text.Json;
 
 /**
  * Compares a snapshot with the cluster whose data it will replace.
@@ -89,6 +94,21 @@ public record RestorePlan(
       throw new ExplainedException(
           "Vault and OpenBao have different plugins, and your token may not list those of this cluster. The cluster was not changed. Add this to the token's policy: "
               + PluginCatalog.POLICY);
+    }
+  }
+
+  /**
+   * Refuses to turn the original into its own copy. On Kubernetes, a real copy has the same nodes
+   * and engines, so only the cluster ID in the opened snapshot shows the difference.
+   */
+  public void requireOtherCluster(OpenSnapshot snapshot) throws IOException {
+    Optional<String> id = snapshot.cluster().flatMap(cluster -> Json.text(cluster, "id"));
+    if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
+      throw new InvalidInputException(
+          "--copy",
+          List.of(
+              "the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that becomes the copy, or to a new one. The cluster was not changed."
+                  .formatted(target.address())));
     }
   }
 }

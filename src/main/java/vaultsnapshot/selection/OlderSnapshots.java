@@ -42,7 +42,8 @@ public final class OlderSnapshots {
   /** Returns their number and size. */
   public String describe() {
     long bytes = newestFirst.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
-    return "%d older snapshots (%,d MB)".formatted(newestFirst.size(), Math.ceilDiv(bytes, MB));
+    return "%d older snapshot%s (%,d MB)"
+        .formatted(newestFirst.size(), newestFirst.size() == 1 ? "" : "s", Math.ceilDiv(bytes, MB));
   }
 
   /** Reads a snapshot, and returns whether the search can end. */

@@ -83,7 +83,7 @@ public final class SnapshotUnsealer {
                     .formatted(line, problem.get().replaceFirst("[.]$", ""));
           }
           if (terminal) {
-            context.err().println("This isn't a new unseal key. " + problem.get());
+            context.err().println("This can't be used as the next key. " + problem.get());
           }
         } else if (keys.areEnough()) {
           try {

@@ -112,7 +112,11 @@ final class EverythingArrivesIT {
           .policy("admin", "path \"*\" { capabilities = [\"read\", \"update\", \"list\"] }");
 
       String copied = restore(from, target, token(admin, "{'policies':['admin']}"), "--copy");
-      assertThat(copied).contains("All its other tokens and logins end", "No node needs a restart");
+      assertThat(copied)
+          .contains(
+              "All its other tokens and logins end",
+              "the original's systems: database/",
+              "No node needs a restart");
       assertDifferences(from, to, admin, copied, NOT_IN_COPY);
       assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(404);
 
@@ -233,8 +237,9 @@ final class EverythingArrivesIT {
 
   private static void assertDifferences(
       Product from, Product to, BaoApi admin, String output, String allowed) {
-    // Earlier lines also name the data that the target had.
-    String report = output.replaceFirst("(?s).*?(?=Left out|To do|$)", "");
+    // The other lines name whole engines for other reasons.
+    String report =
+        output.replaceFirst("(?s).*?(?=Left out|To do|$)", "").replaceAll("Until you change.*", "");
     assertNamed(
         ORIGINALS.get(from).data().differences(admin),
         report,

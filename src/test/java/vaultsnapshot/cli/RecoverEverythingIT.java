@@ -102,7 +102,7 @@ final class RecoverEverythingIT {
 
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
-        .contains("kv2/empty: Vault will delete it after 8760h")
+        .contains("kv2/empty: Vault will delete it after 8760h", "type its path:\n  kv2/")
         .containsSubsequence(
             "Recovered", "older versions", "without a current one", "wrapping key", "IDs");
     assertThat(everything.differences(cluster.admin()))

@@ -408,7 +408,7 @@ final class RecoverIT {
       assertThat(cli.err())
           .containsAnyOf(
               "Type a secret's path",
-              "missing isn't in this snapshot. Its secrets engines are: ",
+              "missing isn't in this snapshot. Its engines and login methods are: ",
               "but spelling/app is")
           .doesNotContain("Internal error");
     }

@@ -99,6 +99,15 @@ final class RewrittenRestoreIT {
   }
 
   @Test
+  void originalDoesNotBecomeItsOwnCopy() {
+    Result refused =
+        cli(original, Map.of())
+            .answer(keys(original), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err()).contains("itself", "The cluster was not changed");
+  }
+
+  @Test
   void clusterKeepsItsSeal() {
     try (LocalCluster target = LocalCluster.start(1, SEAL_KEY)) {
       List<String> answers = new ArrayList<>(keys(original));
