@@ -157,6 +157,7 @@ final class ToStringTest {
     return switch (((Class<?>) generic.getRawType()).getSimpleName()) {
       case "Optional" -> Optional.of(sample(arguments[0]));
       case "List" -> List.of(sample(arguments[0]));
+      case "Set" -> Set.of(sample(arguments[0]));
       case "Content" -> (Content<String>) () -> CANARY;
       case "Map" -> Map.of("key", sample(arguments[1]));
       default -> throw new AssertionError("Add a sample for " + type);
