@@ -1,5 +1,6 @@
 package vaultsnapshot.archive;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -65,7 +66,10 @@ public final class ArchiveWriter {
   private String member(String name, long sizeBytes, State content) throws IOException {
     out.write(header(name, sizeBytes));
     MessageDigest sha256 = Sha256.newDigest();
-    content.writeTo(new DigestOutputStream(out, sha256));
+    // Entries are small, and each write to the digest and to gzip calls native code.
+    OutputStream buffered = new BufferedOutputStream(new DigestOutputStream(out, sha256), 1 << 16);
+    content.writeTo(buffered);
+    buffered.flush();
     out.write(new byte[(int) (-sizeBytes & (BLOCK_BYTES - 1))]);
     return HexFormat.of().formatHex(sha256.digest());
   }

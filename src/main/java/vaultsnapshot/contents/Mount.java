@@ -74,7 +74,7 @@ public record Mount(String table, JsonObject description) {
 
   /** In namespaces, the names of some types have a prefix. */
   String rootType() {
-    return type().replaceFirst("^ns_", "");
+    return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
   /** Returns whether users can store data in it. Each server creates the others itself. */

@@ -17,7 +17,7 @@ record MountEntry(
 
   /** Returns whether the mount has this type, and the entry's name begins with the prefix. */
   boolean is(String type, String prefix) {
-    return mount.rootType().equals(type) && name.startsWith(prefix);
+    return name.startsWith(prefix) && mount.rootType().equals(type);
   }
 
   /** Returns the entry's path in the API, whose folders often have other names. */
