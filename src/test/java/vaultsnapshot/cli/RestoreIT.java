@@ -142,7 +142,7 @@ final class RestoreIT {
     checkEveryNode(staging.keys().rootToken(), "test/large/0", 200);
 
     Result copy =
-        cli(production, production.awaitLeader().address(), "staging", staging.keys().rootToken())
+        cli(production, production.leader().address(), "staging", staging.keys().rootToken())
             .run("restore", "newest", "--confirm", "staging");
     assertThat(copy.exitCode()).as(copy.err()).isEqualTo(ExitCode.USAGE);
     assertThat(copy.out())
@@ -151,7 +151,7 @@ final class RestoreIT {
     String undo =
         find("vault-snapshot restore (s3://\\S+/production/\\S+-before-restore.snap)", done.out());
     Result undone =
-        cli(production, production.awaitLeader().address(), "corrected", staging.keys().rootToken())
+        cli(production, production.leader().address(), "corrected", staging.keys().rootToken())
             .run("restore", undo, "--confirm", HOST);
     assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
     restartNodes(undone.out(), production.keys().rootToken());
@@ -252,8 +252,7 @@ final class RestoreIT {
       node.kill();
       node.configure(List.of(), "staging-key");
       node.start();
-      node.awaitReady();
-      assertThat(node.api().withToken(staging.keys().rootToken()).statusOf("test/large/0"))
+      assertThat(shamir.admin().withToken(staging.keys().rootToken()).statusOf("test/large/0"))
           .isEqualTo(Optional.of(200));
     }
   }
@@ -289,11 +288,7 @@ final class RestoreIT {
 
   private static boolean listsAllNodes(String token) {
     BaoAnswer answer =
-        production
-            .awaitLeader()
-            .api()
-            .withToken(token)
-            .call("GET", "sys/ha-status", Optional.empty());
+        production.leader().api().withToken(token).call("GET", "sys/ha-status", Optional.empty());
     return answer.isSuccess()
         && production.addresses().stream()
             .allMatch(address -> answer.body().toString().contains(address.toString()));
@@ -315,7 +310,7 @@ final class RestoreIT {
   }
 
   private static CommandLineProcess cli(LocalCluster cluster, String name) {
-    return cli(cluster, cluster.awaitLeader().address(), name, cluster.keys().rootToken());
+    return cli(cluster, cluster.leader().address(), name, cluster.keys().rootToken());
   }
 
   private static CommandLineProcess cli(

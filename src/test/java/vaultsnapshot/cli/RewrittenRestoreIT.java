@@ -84,7 +84,7 @@ final class RewrittenRestoreIT {
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(done.out()).contains("No node needs a restart");
       for (LocalNode node : target.nodes()) {
-        node.awaitReady();
+        node.awaitUnsealed();
       }
       data.assertUsable(target.admin());
       Matcher undo = Pattern.compile("vault-snapshot (restore /.+)").matcher(done.out());
@@ -184,7 +184,7 @@ final class RewrittenRestoreIT {
               if (node.isSealed()) {
                 node.unseal(target.keys());
               }
-              return node.isReady() && hasOldData(target) != hasNewData(target);
+              return node.isUnsealed() && hasOldData(target) != hasNewData(target);
             });
       }
       assertThat(hasNewData(target)).isTrue();
@@ -219,7 +219,7 @@ final class RewrittenRestoreIT {
       node.kill();
       node.start();
       node.unseal(present);
-      cluster.awaitLeader();
+      cluster.leader();
       assertThat(store.read("db")).isEqualTo(Optional.of(VALUE));
     }
   }
@@ -317,7 +317,7 @@ final class RewrittenRestoreIT {
 
   private static Map<String, String> variables(LocalCluster cluster, Map<String, String> bucket) {
     Map<String, String> variables = new HashMap<>(bucket);
-    variables.put("VAULT_ADDR", cluster.awaitLeader().address().toString());
+    variables.put("VAULT_ADDR", cluster.leader().address().toString());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());
     return variables;

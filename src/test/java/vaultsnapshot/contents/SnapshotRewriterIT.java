@@ -67,7 +67,7 @@ final class SnapshotRewriterIT {
     target.admin().restore(Files.write(folder.resolve("rewritten.snap"), archive), false);
     Waiting.until("the node seals itself", Duration.ofSeconds(60), node::isSealed);
     node.unseal(target.keys());
-    node.awaitReady();
+    node.awaitUnsealed();
   }
 
   private static byte[] rewrite(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {

@@ -212,7 +212,7 @@ public final class Drill implements AutoCloseable {
   }
 
   private static boolean isSettled(LocalNode node) {
-    return !node.isRunning() || node.isSealed() || node.isReady();
+    return !node.isRunning() || node.isSealed() || node.isUnsealed();
   }
 
   /** Types what a person would type. */
@@ -279,7 +279,7 @@ public final class Drill implements AutoCloseable {
 
   private void checkCluster() {
     Waiting.until(
-        "three nodes", LIMIT, () -> cluster.nodes().stream().allMatch(LocalNode::isReady));
+        "three nodes", LIMIT, () -> cluster.nodes().stream().allMatch(LocalNode::isUnsealed));
     KvStore store = new KvStore(cluster.admin(), "kv");
     for (int i = 0; i < SECRETS; i++) {
       if (!store.read("app/" + i).equals(Optional.of(GOOD))) {

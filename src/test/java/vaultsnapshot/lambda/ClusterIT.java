@@ -65,7 +65,7 @@ final class ClusterIT {
   @Test
   @Order(3)
   void nextLeaderIsBackedUpWhenTheLeaderDiesDuringTheDownload() {
-    LocalNode old = openBao().awaitLeader();
+    LocalNode old = openBao().leader();
     try (Relay toLeader = Relay.to(old.address());
         Relay toOne = Relay.closed(openBao().standbys().getFirst().address());
         Relay toOther = Relay.closed(openBao().standbys().getLast().address())) {
@@ -88,7 +88,7 @@ final class ClusterIT {
   @Test
   @Order(4)
   void removedNodeIsNotBackedUp() {
-    openBao().awaitLeader();
+    openBao().leader();
     LocalNode removed = openBao().standbys().getFirst();
     openBao().removePeer(removed);
     assertRefusedWhileOthersAreFrozen(removed);

@@ -124,11 +124,16 @@ public final class BaoApi {
             .orElseGet(HttpRequest.BodyPublishers::noBody));
   }
 
-  /** Returns the status of a GET request, or nothing if the node doesn't answer in 3 seconds. */
+  /** Returns whether the node answers a health check with 200, within 3 seconds. */
+  boolean isHealthy(String query) {
+    BaoApi probe = new BaoApi(address, client, token, PROBE_TIMEOUT);
+    return probe.statusOf("sys/health" + query).equals(Optional.of(200));
+  }
+
+  /** Returns the status of a GET request, or nothing if the node doesn't answer. */
   public Optional<Integer> statusOf(String path) {
     try {
-      BaoApi probe = new BaoApi(address, client, token, PROBE_TIMEOUT);
-      return Optional.of(probe.call("GET", path, Optional.empty()).status());
+      return Optional.of(call("GET", path, Optional.empty()).status());
     } catch (TestServerException unreachable) {
       return Optional.empty();
     }

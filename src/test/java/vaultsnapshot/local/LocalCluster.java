@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * try (LocalCluster cluster = LocalCluster.start(3)) {
  *   cluster.admin().post("sys/mounts/kv", ...);
  *   cluster.leader().kill();
- *   cluster.awaitLeader();
+ *   cluster.leader();
  * }
  * }</pre>
  *
@@ -134,11 +134,6 @@ public final class LocalCluster implements AutoCloseable {
     return addresses().stream().map(URI::toString).collect(Collectors.joining(","));
   }
 
-  /** Returns the current leader. */
-  public LocalNode leader() {
-    return findLeader().orElseThrow(() -> new TestServerException("Cluster: no node leads"));
-  }
-
   /** Returns the running nodes that aren't the leader. */
   public List<LocalNode> standbys() {
     LocalNode leader = leader();
@@ -146,20 +141,20 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Waits until the cluster has a leader, and returns it. */
-  public LocalNode awaitLeader() {
+  public LocalNode leader() {
     return Waiting.forValue("Cluster: a leader", LEADER_LIMIT, this::findLeader);
   }
 
   /** Returns the leader's API with the root token. */
   public BaoApi admin() {
-    return awaitLeader().api().withToken(keys.rootToken());
+    return leader().api().withToken(keys.rootToken());
   }
 
-  /** Starts a killed node, unseals it and waits until it is ready. */
+  /** Starts a killed node and unseals it. */
   public void startNode(LocalNode node) {
     node.start();
     node.unseal(keys);
-    node.awaitReady();
+    node.awaitUnsealed();
   }
 
   /**
@@ -201,7 +196,7 @@ public final class LocalCluster implements AutoCloseable {
             answer.strings("keys_base64"),
             autoUnseal ? 0 : KEY_THRESHOLD);
     first.unseal(keys);
-    first.awaitReady();
+    first.awaitUnsealed();
     promoteQuickly(first.api().withToken(keys.rootToken()));
     return keys;
   }
@@ -227,7 +222,7 @@ public final class LocalCluster implements AutoCloseable {
     body.addProperty("leader_ca_cert", ca.pem());
     node.api().post("sys/storage/raft/join", body);
     node.unseal(keys);
-    node.awaitReady();
+    node.awaitUnsealed();
   }
 
   private void awaitVoters(int count) {

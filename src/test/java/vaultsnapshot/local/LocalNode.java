@@ -124,14 +124,14 @@ public final class LocalNode {
     return api.get("sys/seal-status").body().get("sealed").getAsBoolean();
   }
 
-  /** Returns whether the server is unsealed and knows a leader. */
-  public boolean isReady() {
-    return api.statusOf("sys/health?standbyok=true").equals(Optional.of(200));
+  /** Returns whether the server is active or a standby. */
+  public boolean isUnsealed() {
+    return api.isHealthy("?standbyok=true");
   }
 
   /** Returns whether the server reports itself as the leader. */
   public boolean isLeader() {
-    return api.statusOf("sys/health").equals(Optional.of(200));
+    return api.isHealthy("");
   }
 
   /** Sends the unseal keys. The server isn't ready immediately after that. */
@@ -143,9 +143,12 @@ public final class LocalNode {
     }
   }
 
-  /** Waits until the server is unsealed and knows a leader. */
-  public void awaitReady() {
-    process().awaitReady(READY_LIMIT, this::isReady);
+  /**
+   * Waits until the server is unsealed. Even a single node is a standby at first, so send requests
+   * to {@link LocalCluster#leader}.
+   */
+  public void awaitUnsealed() {
+    process().awaitReady(READY_LIMIT, this::isUnsealed);
   }
 
   private LocalProcess process() {
