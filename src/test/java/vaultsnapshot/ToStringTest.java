@@ -20,8 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,6 @@ final class ToStringTest {
           Map.entry(URI.class, URI.create("https://vault.example.com:8200")),
           Map.entry(Duration.class, Duration.ofSeconds(1)),
           Map.entry(Instant.class, Instant.EPOCH),
-          Map.entry(OptionalInt.class, OptionalInt.of(8200)),
           Map.entry(X509Certificate.class, CLIENT.certificate()),
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
 
@@ -159,6 +158,7 @@ final class ToStringTest {
       case "List" -> List.of(sample(arguments[0]));
       case "Set" -> Set.of(sample(arguments[0]));
       case "Content" -> (Content<String>) () -> CANARY;
+      case "Function" -> Function.identity();
       case "Map" -> Map.of("key", sample(arguments[1]));
       default -> throw new AssertionError("Add a sample for " + type);
     };

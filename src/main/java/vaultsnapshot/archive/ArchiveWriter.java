@@ -19,11 +19,7 @@ public final class ArchiveWriter {
   /** The largest size that fits in a header as octal digits. */
   private static final long MAX_OCTAL = 0_77777777777L;
 
-  private final GZIPOutputStream out;
-
-  private ArchiveWriter(GZIPOutputStream out) {
-    this.out = out;
-  }
+  private ArchiveWriter() {}
 
   /** Writes the database entries. */
   @FunctionalInterface
@@ -47,23 +43,24 @@ public final class ArchiveWriter {
             def.setLevel(Deflater.NO_COMPRESSION);
           }
         };
-    ArchiveWriter archive = new ArchiveWriter(gzip);
+
     byte[] metaBytes = meta.getBytes(StandardCharsets.UTF_8);
     String metaHash =
-        archive.member("meta.json", metaBytes.length, member -> member.write(metaBytes));
-    String stateHash = archive.member("state.bin", stateBytes, state);
+        member(gzip, "meta.json", metaBytes.length, member -> member.write(metaBytes));
+    String stateHash = member(gzip, "state.bin", stateBytes, state);
     byte[] sums =
         (metaHash + "  meta.json\n" + stateHash + "  state.bin\n")
             .getBytes(StandardCharsets.US_ASCII);
     byte[] sealed = seal.apply(sums);
-    archive.member("SHA256SUMS", sums.length, member -> member.write(sums));
-    archive.member("SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
+    member(gzip, "SHA256SUMS", sums.length, member -> member.write(sums));
+    member(gzip, "SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
     gzip.write(new byte[2 * BLOCK_BYTES]);
     gzip.finish();
   }
 
   /** Writes a member and returns its SHA-256. */
-  private String member(String name, long sizeBytes, State content) throws IOException {
+  private static String member(OutputStream out, String name, long sizeBytes, State content)
+      throws IOException {
     out.write(header(name, sizeBytes));
     MessageDigest sha256 = Sha256.newDigest();
     // Entries are small, and each write to the digest and to gzip calls native code.

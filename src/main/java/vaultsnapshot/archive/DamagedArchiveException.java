@@ -4,8 +4,6 @@ import vaultsnapshot.errors.ExplainedException;
 
 /** The snapshot archive is incomplete or damaged. The message never quotes its content. */
 public final class DamagedArchiveException extends ExplainedException {
-  private static final long serialVersionUID = 1L;
-
   /** Creates a failure that a new download can fix. */
   public DamagedArchiveException(String problem) {
     super("Snapshot is damaged: " + problem, true, null);

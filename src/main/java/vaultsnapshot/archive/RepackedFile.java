@@ -10,8 +10,8 @@ import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -25,32 +25,25 @@ public final class RepackedFile {
   private static final int MAGIC_OFFSET = 257;
   private static final String MAGIC = "ustar";
 
-  /** A format in which other tools store snapshots. */
-  private enum Format {
-    XZ("\u00fd7zXZ", "was compressed with xz", "xz -d"),
-    ZSTD("(\u00b5/\u00fd", "was compressed with zstd", "zstd -d"),
-    BZIP2("BZh", "was compressed with bzip2", "bzip2 -d"),
-    /** These are the first bytes of a gzip file. */
-    BASE64("H4sI", "is encoded in base64", "base64 -d"),
-    GIT_LFS(
-        "version https://git-lfs.github.com/",
-        "is only a pointer to a file in Git LFS. Change to its repository",
-        "git lfs smudge");
+  /**
+   * A format in which other tools store snapshots.
+   *
+   * @param start the file's first bytes, one in each character
+   * @param command reads such a file and writes the original one
+   */
+  private record Format(String start, String cause, String command) {}
 
-    private final String start;
-    private final String cause;
-    private final String command;
-
-    /**
-     * @param start the file's first bytes, one in each character
-     * @param command reads such a file and writes the original one
-     */
-    Format(String start, String cause, String command) {
-      this.start = start;
-      this.cause = cause;
-      this.command = command;
-    }
-  }
+  private static final List<Format> FORMATS =
+      List.of(
+          new Format("\u00fd7zXZ", "was compressed with xz", "xz -d"),
+          new Format("(\u00b5/\u00fd", "was compressed with zstd", "zstd -d"),
+          new Format("BZh", "was compressed with bzip2", "bzip2 -d"),
+          // These are the first bytes of a gzip file.
+          new Format("H4sI", "is encoded in base64", "base64 -d"),
+          new Format(
+              "version https://git-lfs.github.com/",
+              "is only a pointer to a file in Git LFS. Change to its repository",
+              "git lfs smudge"));
 
   private RepackedFile() {}
 
@@ -62,9 +55,10 @@ public final class RepackedFile {
       if (isTar(start)) {
         return repair("was unpacked, for example by a browser", "gzip < " + name);
       }
-      Optional<Format> format = findFormat(start);
-      if (format.isPresent()) {
-        return repair(format.get().cause, format.get().command + " < " + name);
+      for (Format format : FORMATS) {
+        if (new String(start, StandardCharsets.ISO_8859_1).startsWith(format.start)) {
+          return repair(format.cause, format.command + " < " + name);
+        }
       }
       ZipEntry zipped = new ZipInputStream(new ByteArrayInputStream(start)).getNextEntry();
       if (zipped != null) {
@@ -81,14 +75,11 @@ public final class RepackedFile {
       String firstMember = new String(content, StandardCharsets.UTF_8).replaceFirst("(?s)\0.*", "");
       return isTar(content) && !firstMember.equals(ArchiveReader.META)
           ? Optional.of(
-              "was packed again, with its files in another order. Run this command, and use the new file:\n  mkdir repaired && tar -xzf %s -C repaired && tar -czf repaired.snap -C %s %s %s %s %s"
+              "was packed again, with its files in another order. Run this command, and use the new file:\n  mkdir repaired && tar -xzf %s -C repaired && tar -czf repaired.snap -C %s %s"
                   .formatted(
                       name,
                       shellWord("repaired/" + firstMember.replaceFirst("[^/]*$", "")),
-                      ArchiveReader.META,
-                      ArchiveReader.STATE,
-                      ArchiveReader.SUMS,
-                      ArchiveReader.SEALED_SUMS))
+                      String.join(" ", TarReader.KNOWN)))
           : Optional.empty();
     } catch (ZipException | EOFException other) {
       return Optional.empty();
@@ -99,11 +90,6 @@ public final class RepackedFile {
     return Optional.of(
         "%s. Run this command, and use the new file:\n  %s > repaired.snap"
             .formatted(cause, command));
-  }
-
-  private static Optional<Format> findFormat(byte[] start) {
-    String text = new String(start, StandardCharsets.ISO_8859_1);
-    return Stream.of(Format.values()).filter(format -> text.startsWith(format.start)).findFirst();
   }
 
   private static boolean isTar(byte[] start) {

@@ -1,6 +1,5 @@
 package vaultsnapshot.archive;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,14 +40,8 @@ public record SnapshotMeta(
   }
 
   private static Set<String> nodes(JsonObject json) {
-    return Json.object(json, "Configuration")
-        .map(configuration -> configuration.get("Servers"))
-        .filter(JsonElement::isJsonArray)
-        .map(JsonElement::getAsJsonArray)
-        .stream()
-        .flatMap(servers -> servers.asList().stream())
-        .filter(JsonElement::isJsonObject)
-        .flatMap(server -> Json.line(server.getAsJsonObject(), "Address").stream())
+    return Json.objects(Json.objectOrEmpty(json, "Configuration"), "Servers").stream()
+        .flatMap(server -> Json.line(server, "Address").stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 

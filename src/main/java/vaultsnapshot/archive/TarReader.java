@@ -31,7 +31,7 @@ final class TarReader {
       Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
 
   /** All of these are required. {@link #unknown} reports other members. */
-  private static final List<String> KNOWN =
+  static final List<String> KNOWN =
       List.of(
           ArchiveReader.META, ArchiveReader.STATE, ArchiveReader.SUMS, ArchiveReader.SEALED_SUMS);
 

@@ -19,8 +19,4 @@ public record VerifiedSnapshot(
     SnapshotMeta meta,
     long entries,
     LastingData lasting,
-    List<String> unknownContent) {
-  public VerifiedSnapshot {
-    unknownContent = List.copyOf(unknownContent);
-  }
-}
+    List<String> unknownContent) {}

@@ -23,12 +23,6 @@ import vaultsnapshot.text.RecordJson;
 record AuditRecord(
     Instant finishedAt, List<AuditedSnapshot> snapshots, List<Loss> losses, List<String> problems) {
 
-  AuditRecord {
-    snapshots = List.copyOf(snapshots);
-    losses = List.copyOf(losses);
-    problems = List.copyOf(problems);
-  }
-
   /**
    * A snapshot that an audit has seen.
    *
@@ -86,14 +80,10 @@ record AuditRecord(
    * @param keys empty if the audit's records were deleted too, so that it is unknown what is
    *     missing
    */
-  record Loss(Instant noticedAt, List<String> keys) {
-    Loss {
-      keys = List.copyOf(keys);
-    }
-  }
+  record Loss(Instant noticedAt, List<String> keys) {}
 
   String toJson() {
-    JsonObject json = RecordJson.tree(this).getAsJsonObject();
+    JsonObject json = RecordJson.tree(this);
     // Earlier versions can't read a record without this field.
     json.add("retentionDays", new JsonObject());
     return json.toString();
@@ -104,7 +94,7 @@ record AuditRecord(
       return RecordJson.read(Json.object(text).orElseThrow(), AuditRecord.class);
     } catch (RuntimeException unreadable) { // Gson wraps what a record's constructor throws
       throw new InvalidInputException(
-          key, List.of("the audit's record is damaged: " + unreadable.getMessage()));
+          key, "the audit's record is damaged: " + unreadable.getMessage());
     }
   }
 }

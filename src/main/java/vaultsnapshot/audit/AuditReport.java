@@ -19,11 +19,6 @@ public record AuditReport(
     int newProblems,
     List<String> readBack,
     int notReadBack) {
-  /** Copies the lists, so that the report can't change. */
-  public AuditReport {
-    problems = List.copyOf(problems);
-    readBack = List.copyOf(readBack);
-  }
 
   /**
    * A problem to fix.

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import vaultsnapshot.audit.AuditReport.Problem;
-import vaultsnapshot.backup.Failures;
+import vaultsnapshot.errors.Failures;
 import vaultsnapshot.telemetry.Log;
 
 /** Collects and logs the problems of an audit, and knows which ones the last audit reported too. */

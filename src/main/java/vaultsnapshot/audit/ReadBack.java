@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.audit.AuditRecord.AuditedSnapshot;
-import vaultsnapshot.backup.Failures;
 import vaultsnapshot.catalog.ListedSnapshot;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.catalog.StoredSnapshotCheck;
+import vaultsnapshot.errors.Failures;
 import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.telemetry.Log;
 

@@ -3,12 +3,11 @@ package vaultsnapshot.backup;
 import static vaultsnapshot.telemetry.LogField.field;
 
 import java.io.IOException;
+import vaultsnapshot.errors.Failures;
 import vaultsnapshot.telemetry.Log;
 
 /** A backup failed to store a snapshot and its receipt. The message says why and what to do. */
 public final class BackupException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final String stage;
   private final boolean isExpected;
 

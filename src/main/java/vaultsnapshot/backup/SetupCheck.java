@@ -20,6 +20,7 @@ import vaultsnapshot.config.BackupRequest;
 import vaultsnapshot.config.ClusterSecret;
 import vaultsnapshot.config.StagingMode;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.errors.Failures;
 import vaultsnapshot.s3.Bucket;
 import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.vault.VaultClient;

@@ -10,9 +10,6 @@ import vaultsnapshot.text.RecordJson;
  * @param cluster the name from {@code CLUSTER_NAME}
  */
 public record SetupReport(String cluster, List<Check> checks) {
-  public SetupReport {
-    checks = List.copyOf(checks);
-  }
 
   public enum Result {
     PASSED,

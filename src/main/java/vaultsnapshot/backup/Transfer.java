@@ -209,7 +209,7 @@ final class Transfer {
   }
 
   private InputStream read(Download download) {
-    return withProgress(download.body().body(), Optional.empty());
+    return withProgress(download.body(), Optional.empty());
   }
 
   /** Reports progress for the current stage, so call this within the stage. */

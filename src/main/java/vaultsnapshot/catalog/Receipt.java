@@ -109,11 +109,7 @@ public record Receipt(
       Optional<Boolean> fresh,
       long entries,
       Optional<LastingData> lasting,
-      List<String> unknownContent) {
-    public Content {
-      unknownContent = List.copyOf(unknownContent);
-    }
-  }
+      List<String> unknownContent) {}
 
   /**
    * Describes a stored snapshot. The facts about the cluster come from the object's metadata, so
@@ -199,8 +195,7 @@ public record Receipt(
   /** Returns the receipt as indented JSON. */
   public String toJson() {
     JsonObject json = new JsonObject();
-    for (Map.Entry<String, JsonElement> field :
-        RecordJson.tree(this).getAsJsonObject().entrySet()) {
+    for (Map.Entry<String, JsonElement> field : RecordJson.tree(this).entrySet()) {
       if (field.getValue() instanceof JsonObject part) {
         part.entrySet().forEach(each -> json.add(each.getKey(), each.getValue()));
       } else {
@@ -232,8 +227,7 @@ public record Receipt(
   private static InvalidInputException invalid(String subject, String problem) {
     return new InvalidInputException(
         subject,
-        List.of(
-            "the receipt %s. Delete it. The next audit then says how to write a new one"
-                .formatted(problem)));
+        "the receipt %s. Delete it. The next audit then says how to write a new one"
+            .formatted(problem));
   }
 }

@@ -18,12 +18,6 @@ public record SnapshotListing(
     List<ListedSnapshot> misdated,
     List<SnapshotName> withoutSnapshot,
     List<String> auditRecords) {
-  public SnapshotListing {
-    snapshots = List.copyOf(snapshots);
-    misdated = List.copyOf(misdated);
-    withoutSnapshot = List.copyOf(withoutSnapshot);
-    auditRecords = List.copyOf(auditRecords);
-  }
 
   /** Returns when the last backup was stored. This is S3's time. */
   public Instant newestTime() {

@@ -6,6 +6,7 @@ import com.google.gson.annotations.SerializedName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.text.RecordJson;
 
 /**
@@ -15,9 +16,6 @@ import vaultsnapshot.text.RecordJson;
  * @param next the key of the next page's first snapshot; absent on the last page
  */
 public record SnapshotPage(String cluster, int total, List<Entry> entries, Optional<String> next) {
-  public SnapshotPage {
-    entries = List.copyOf(entries);
-  }
 
   /**
    * A row of the page.
@@ -49,17 +47,22 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
   public String toJson() {
     JsonArray list = new JsonArray();
     for (Entry entry : entries) {
-      JsonObject json = RecordJson.tree(entry).getAsJsonObject();
+      JsonObject json = RecordJson.tree(entry);
       json.addProperty("tier", entry.retention().orElse("kept"));
       json.addProperty("verified", entry.verified());
       list.add(json);
     }
-    JsonObject json = new JsonObject();
-    json.addProperty("status", "listed");
-    json.addProperty("cluster", cluster);
-    json.addProperty("total", total);
-    next.ifPresent(key -> json.addProperty("next", key));
-    json.add("snapshots", list);
-    return RecordJson.print(json);
+    return RecordJson.print(
+        Json.of(
+            "status",
+            "listed",
+            "cluster",
+            cluster,
+            "total",
+            total,
+            "next",
+            next,
+            "snapshots",
+            list));
   }
 }

@@ -1,18 +1,15 @@
 package vaultsnapshot.catalog;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.archive.VerifiedSnapshot;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.text.RecordJson;
 
 /** The result of {@code vault-snapshot verify}. */
 public record VerificationReport(List<Finding> snapshots) {
-  public VerificationReport {
-    snapshots = List.copyOf(snapshots);
-  }
 
   /**
    * The result for one snapshot.
@@ -22,11 +19,7 @@ public record VerificationReport(List<Finding> snapshots) {
    * @param problems reasons not to restore the snapshot
    */
   public record Finding(
-      String key, long sizeBytes, Optional<VerifiedSnapshot> content, List<String> problems) {
-    public Finding {
-      problems = List.copyOf(problems);
-    }
-  }
+      String key, long sizeBytes, Optional<VerifiedSnapshot> content, List<String> problems) {}
 
   /** Whether no snapshot has a problem. */
   public boolean passed() {
@@ -35,24 +28,25 @@ public record VerificationReport(List<Finding> snapshots) {
 
   /** Returns the report as indented JSON. */
   public String toJson() {
-    JsonArray list = new JsonArray();
-    snapshots.forEach(finding -> list.add(json(finding)));
+    List<JsonObject> list = snapshots.stream().map(VerificationReport::json).toList();
     return RecordJson.printResult("verified", passed(), Map.of("snapshots", list));
   }
 
   private static JsonObject json(Finding finding) {
-    JsonObject json = new JsonObject();
-    json.addProperty("key", finding.key());
-    json.addProperty("sizeBytes", finding.sizeBytes());
-    finding
-        .content()
-        .ifPresent(content -> {
-          json.addProperty("raftIndex", content.meta().index());
-          json.addProperty("raftTerm", content.meta().term());
-          json.addProperty("entries", content.entries());
-          json.addProperty("sha256", content.sha256());
-        });
-    json.add("problems", RecordJson.tree(finding.problems()));
-    return json;
+    return Json.of(
+        "key",
+        finding.key(),
+        "sizeBytes",
+        finding.sizeBytes(),
+        "raftIndex",
+        finding.content().map(content -> content.meta().index()),
+        "raftTerm",
+        finding.content().map(content -> content.meta().term()),
+        "entries",
+        finding.content().map(VerifiedSnapshot::entries),
+        "sha256",
+        finding.content().map(VerifiedSnapshot::sha256),
+        "problems",
+        finding.problems());
   }
 }

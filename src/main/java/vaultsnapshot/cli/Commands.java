@@ -23,9 +23,9 @@ import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
 import vaultsnapshot.archive.DamagedArchiveException;
 import vaultsnapshot.backup.BackupException;
-import vaultsnapshot.backup.Failures;
 import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.config.Version;
+import vaultsnapshot.errors.Failures;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.terminal.CommandContext;
 

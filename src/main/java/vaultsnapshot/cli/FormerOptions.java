@@ -1,6 +1,5 @@
 package vaultsnapshot.cli;
 
-import java.util.List;
 import picocli.CommandLine.Option;
 import vaultsnapshot.errors.InvalidInputException;
 
@@ -15,8 +14,7 @@ final class FormerOptions {
 
   void refuseSecretFile() throws InvalidInputException {
     if (!secretFile.isEmpty()) {
-      throw new InvalidInputException(
-          "--secret-file", List.of("no longer exists. Set VAULT_TOKEN instead"));
+      throw new InvalidInputException("--secret-file", "no longer exists. Set VAULT_TOKEN instead");
     }
   }
 }

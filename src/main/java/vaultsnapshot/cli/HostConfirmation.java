@@ -1,7 +1,6 @@
 package vaultsnapshot.cli;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.restore.TargetCluster;
@@ -57,6 +56,6 @@ final class HostConfirmation {
   }
 
   static InvalidInputException refused(String subject, String problem) {
-    return new InvalidInputException(subject, List.of(problem + ". The cluster was not changed."));
+    return new InvalidInputException(subject, problem + ". The cluster was not changed.");
   }
 }

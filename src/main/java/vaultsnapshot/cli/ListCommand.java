@@ -2,7 +2,6 @@ package vaultsnapshot.cli;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -57,7 +56,7 @@ final class ListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (limit < 1) {
-      throw new InvalidInputException("--limit", List.of("got " + limit + ". Use 1 or more"));
+      throw new InvalidInputException("--limit", "got " + limit + ". Use 1 or more");
     }
     try (CatalogConnection store = CatalogConnection.open(context)) {
       Optional<SnapshotName> first =

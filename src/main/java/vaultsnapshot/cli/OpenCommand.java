@@ -71,12 +71,11 @@ final class OpenCommand implements Callable<Integer> {
     boolean expected = specification.commandLine().getParseResult().originalArgs().contains("--");
     if (expected == command.isEmpty()) {
       throw new InvalidInputException(
-          "Arguments",
-          List.of("write the command after --, as in: open newest -- vault kv get a/b"));
+          "Arguments", "write the command after --, as in: open newest -- vault kv get a/b");
     }
     if (expected && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
-          "Command", List.of("'%s' isn't a program on your PATH".formatted(command.getFirst())));
+          "Command", "'%s' isn't a program on your PATH".formatted(command.getFirst()));
     }
   }
 

@@ -127,8 +127,7 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
     try (SnapshotDownload data = cluster.until(Deadlines.transfer()).download()) {
       InputStream archive =
           new ProgressInputStream(
-              data.body(),
-              bytes -> progress.reached("Reading the present data", bytes, Optional.empty()));
+              data, bytes -> progress.reached("Reading the present data", bytes, Optional.empty()));
       ArchiveVerifier.verify(new CopyingInputStream(archive, out));
     } finally {
       progress.clear();

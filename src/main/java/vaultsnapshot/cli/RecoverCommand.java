@@ -111,10 +111,10 @@ final class RecoverCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (version.isPresent() && (paths.size() > 1 || paths.getFirst().endsWith("/"))) {
       throw new InvalidInputException(
-          "--secret-version", List.of("needs the path of one secret, but this is a folder"));
+          "--secret-version", "needs the path of one secret, but this is a folder");
     }
     if (target.isPresent() && paths.size() > 1) {
-      throw new InvalidInputException("--to", List.of("needs a single PATH"));
+      throw new InvalidInputException("--to", "needs a single PATH");
     }
     try (VaultClient vault = ClusterLogin.connect(context)) {
       SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());

@@ -1,6 +1,5 @@
 package vaultsnapshot.cli;
 
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,9 +42,8 @@ final class SnapshotCommand implements Callable<Integer> {
     if (!StorageSettings.isValidLabel(label)) {
       throw new InvalidInputException(
           "--label",
-          List.of(
-              "got '%s'. Use up to 63 characters of a-z, 0-9 and '-', and don't begin with '-'"
-                  .formatted(label)));
+          "got '%s'. Use up to 63 characters of a-z, 0-9 and '-', and don't begin with '-'"
+              .formatted(label));
     }
     try (BackupServices services = BackupServices.open(context, false)) {
       Receipt receipt = services.backUp(label);

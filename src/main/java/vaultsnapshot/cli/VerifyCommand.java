@@ -83,7 +83,7 @@ final class VerifyCommand implements Callable<Integer> {
     if (decrypt) {
       if (all || json || since.isPresent()) {
         throw new InvalidInputException(
-            "--decrypt", List.of("can't be combined with --all, --since or --json"));
+            "--decrypt", "can't be combined with --all, --since or --json");
       }
       return decrypt();
     }

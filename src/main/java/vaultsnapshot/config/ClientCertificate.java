@@ -10,9 +10,6 @@ import java.util.List;
  * @param chain the certificate, followed by its issuers if the PEM text contains them
  */
 public record ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
-  public ClientCertificate {
-    chain = List.copyOf(chain);
-  }
 
   @Override
   public String toString() {

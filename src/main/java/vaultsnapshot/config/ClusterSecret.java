@@ -19,10 +19,6 @@ public record ClusterSecret(
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate) {
-  public ClusterSecret {
-    caCertificates = List.copyOf(caCertificates);
-    allowedHosts = List.copyOf(allowedHosts);
-  }
 
   /**
    * Reads a secret. Use the result only if {@code problems} is empty. No problem contains a value
@@ -38,6 +34,12 @@ public record ClusterSecret(
   /** Returns the settings for a client of the nodes at {@code addresses}. */
   public VaultSettings settings(List<URI> addresses, ProxySettings proxy) {
     return new VaultSettings(
-        addresses, proxy, caCertificates, tlsServerName, allowedHosts, clientCertificate);
+        addresses,
+        proxy,
+        caCertificates,
+        tlsServerName,
+        allowedHosts,
+        clientCertificate,
+        VaultSettings.Timeouts.DEFAULT);
   }
 }

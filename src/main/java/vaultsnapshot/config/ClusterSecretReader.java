@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,33 +29,20 @@ final class ClusterSecretReader {
   /** Secrets of an early version can have these. VAULT_ADDR has the address now. */
   private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
 
-  private static final Set<String> LISTS = Set.of("allowed_hosts", "ca_cert");
+  private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
 
   /** Messages hide any other key, because it may be a secret value in the wrong place. */
   private static final Pattern SHOWABLE_KEY = Pattern.compile("[A-Za-z_ -]{1,20}");
 
-  /** All keys by their letters, because people also write {@code roleId} or {@code ROLE_ID}. */
-  private static final Map<String, String> KEYS =
-      Stream.of(
-              "method",
-              "mount",
-              "ca_cert",
-              "tls_server_name",
-              "allowed_hosts",
-              "token",
-              "role_id",
-              "secret_id",
-              "username",
-              "password",
-              "client_cert",
-              "client_key",
-              "role",
-              "jwt",
-              "server_id",
-              "sts_region")
-          .collect(Collectors.toUnmodifiableMap(ClusterSecretReader::letters, key -> key));
-
+  /**
+   * The values by the letters of their keys, because people also write {@code roleId} or {@code
+   * ROLE_ID}.
+   */
   private final JsonObject json = new JsonObject();
+
+  /** The keys that nothing has read yet, as the user wrote them, by their letters. */
+  private final Map<String, String> unused = new LinkedHashMap<>();
+
   private final UnaryOperator<String> naming;
   private final Problems problems;
   private final Set<String> usedKeys = new TreeSet<>();
@@ -77,9 +65,9 @@ final class ClusterSecretReader {
     return json.isEmpty() ? reader.connection(new Login.Token(new Secret(""))) : reader.secret();
   }
 
-  /** Adds a key under its usual name. Empty values, which Terraform writes, count as absent. */
+  /** Empty values, which Terraform writes, count as absent. */
   private void add(Map.Entry<String, JsonElement> member) {
-    String key = KEYS.getOrDefault(letters(member.getKey()), member.getKey());
+    String key = letters(member.getKey());
     JsonElement value = member.getValue();
     if (value.isJsonPrimitive()) {
       value = new JsonPrimitive(value.getAsString());
@@ -90,15 +78,24 @@ final class ClusterSecretReader {
                   .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
                   .collect(Collectors.joining(",")));
     }
-    if (FORMER_KEYS.contains(key)
+    if (FORMER_KEYS.contains(member.getKey())
         || value.isJsonNull()
         || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
       return;
     }
     if (json.has(key) && !json.get(key).equals(value)) {
-      problems.add(naming.apply(key), "is there twice, with different values. Remove one");
+      problems.add(show(member.getKey()), "is there twice, with different values. Remove one");
     }
     json.add(key, value);
+    unused.put(key, member.getKey());
+  }
+
+  private String show(String key) {
+    return SHOWABLE_KEY.matcher(key).matches() ? naming.apply(key) : "(hidden)";
+  }
+
+  private boolean has(String key) {
+    return json.has(letters(key));
   }
 
   private static String letters(String key) {
@@ -109,11 +106,7 @@ final class ClusterSecretReader {
     String method =
         text("method").map(name -> name.toLowerCase(Locale.ROOT)).orElseGet(this::inferMethod);
     ClusterSecret secret = connection(login(method));
-    List<String> unusable =
-        json.keySet().stream()
-            .filter(key -> !usedKeys.contains(key))
-            .map(key -> SHOWABLE_KEY.matcher(key).matches() ? naming.apply(key) : "(hidden)")
-            .toList();
+    List<String> unusable = unused.values().stream().map(this::show).toList();
     if (!unusable.isEmpty()) {
       problems.add(
           "The login method " + method,
@@ -126,9 +119,7 @@ final class ClusterSecretReader {
   private ClusterSecret connection(Login login) {
     return new ClusterSecret(
         login,
-        text("ca_cert")
-            .map(pem -> Pem.certificates(naming.apply("ca_cert"), pem, problems))
-            .orElse(List.of()),
+        certificates("ca_cert"),
         text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?", "a host name"),
         text("allowed_hosts").stream()
             .flatMap(hosts -> Stream.of(hosts.split(",")))
@@ -145,30 +136,33 @@ final class ClusterSecretReader {
       return Optional.empty();
     }
     for (String name : List.of("client_cert", "client_key")) {
-      if (!json.has(name)) {
+      if (!has(name)) {
         problems.add(naming.apply(name), "is missing. A client certificate needs both");
       }
     }
-    List<X509Certificate> chain =
-        certificate
-            .map(pem -> Pem.certificates(naming.apply("client_cert"), pem, problems))
-            .orElse(List.of());
+    List<X509Certificate> chain = certificates("client_cert");
     return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
         .filter(_ -> !chain.isEmpty())
         .map(privateKey -> new ClientCertificate(chain, privateKey));
   }
 
+  private List<X509Certificate> certificates(String key) {
+    return text(key)
+        .map(pem -> Pem.certificates(naming.apply(key), pem, problems))
+        .orElse(List.of());
+  }
+
   /** Returns the method that the keys imply. A user name means userpass, not ldap. */
   private String inferMethod() {
-    if (json.has("token")) {
+    if (has("token")) {
       return "token";
-    } else if (json.has("role_id")) {
+    } else if (has("role_id")) {
       return "approle";
-    } else if (json.has("username")) {
+    } else if (has("username")) {
       return "userpass";
-    } else if (json.has("jwt")) {
+    } else if (has("jwt")) {
       return "jwt";
-    } else if (json.has("client_cert")) {
+    } else if (has("client_cert")) {
       return "cert";
     }
     return "aws";
@@ -196,7 +190,7 @@ final class ClusterSecretReader {
       case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
       default -> {
         problems.add(naming.apply("method"), "must be " + METHODS);
-        usedKeys.addAll(json.keySet());
+        unused.clear();
         yield new Login.Token(new Secret(""));
       }
     };
@@ -216,7 +210,7 @@ final class ClusterSecretReader {
   }
 
   private String missing(String key, String method) {
-    if (!json.has(key)) {
+    if (!has(key)) {
       problems.add(naming.apply(key), "is missing. The login method " + method + " needs it");
     }
     return "";
@@ -233,9 +227,9 @@ final class ClusterSecretReader {
 
   private Optional<String> text(String key) {
     usedKeys.add(key);
-    Optional<String> text =
-        Json.text(json, key).map(String::strip).filter(value -> !value.isEmpty());
-    if (json.has(key) && text.isEmpty()) {
+    unused.remove(letters(key));
+    Optional<String> text = Json.text(json, letters(key)).map(String::strip);
+    if (has(key) && text.isEmpty()) {
       problems.add(naming.apply(key), "must be a text");
     }
     return text;

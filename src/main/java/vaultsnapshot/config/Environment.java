@@ -9,9 +9,6 @@ import vaultsnapshot.errors.Problems;
  * problem, so that one message can report all of them.
  */
 public record Environment(Map<String, String> variables, Problems problems) {
-  public Environment {
-    variables = Map.copyOf(variables);
-  }
 
   /** Returns the value without surrounding blanks, or empty if it is unset or blank. */
   public Optional<String> text(String name) {
@@ -31,5 +28,14 @@ public record Environment(Map<String, String> variables, Problems problems) {
           problems.add(name, "isn't set. Set it to " + description);
           return "";
         });
+  }
+
+  /**
+   * Adds the problem that a variable has a wrong value, which must not be a secret.
+   *
+   * @param advice continues the sentence after the value
+   */
+  void refuse(String name, String advice) {
+    problems.add(name, "is '" + text(name).orElse("") + "'" + advice);
   }
 }

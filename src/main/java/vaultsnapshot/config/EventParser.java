@@ -2,7 +2,6 @@ package vaultsnapshot.config;
 
 import com.amazonaws.services.lambda.runtime.events.ScheduledEvent;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +13,11 @@ import vaultsnapshot.text.Json;
 /**
  * Converts the text of an event to AWS's event type. That type drops all keys that it doesn't know,
  * so this class moves or refuses them first.
+ *
+ * @param detailKeys the keys that may also stand outside of {@code detail}
+ * @param advice how to run the function without an event's keys
  */
-final class EventParser {
+record EventParser(Set<String> detailKeys, String advice, Problems problems) {
   /** The keys of all events from EventBridge. */
   private static final Set<String> ENVELOPE =
       Set.of(
@@ -33,20 +35,6 @@ final class EventParser {
   /** The keys of the console's default test event. */
   private static final String TEST_KEY = "key[1-3]";
 
-  private final Set<String> detailKeys;
-  private final String advice;
-  private final Problems problems;
-
-  /**
-   * @param detailKeys the keys that may also stand outside of {@code detail}
-   * @param advice how to run the function without an event's keys
-   */
-  EventParser(Set<String> detailKeys, String advice, Problems problems) {
-    this.detailKeys = detailKeys;
-    this.advice = advice;
-    this.problems = problems;
-  }
-
   /** Parses an event. Use the result only if there are no problems. */
   ScheduledEvent parse(String text) {
     JsonObject json = object("The event", text);
@@ -59,10 +47,7 @@ final class EventParser {
   }
 
   private JsonObject detail(JsonObject event) {
-    JsonObject detail =
-        object(
-            "detail",
-            Optional.ofNullable(event.get("detail")).orElse(JsonNull.INSTANCE).toString());
+    JsonObject detail = object("detail", String.valueOf(event.get("detail")));
     for (String key : detailKeys) {
       if (event.has(key) && detail.has(key)) {
         problems.add(key, "is there twice. Keep the one in detail");

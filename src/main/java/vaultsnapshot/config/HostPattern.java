@@ -3,10 +3,8 @@ package vaultsnapshot.config;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import vaultsnapshot.errors.Problems;
 
 /**
@@ -17,7 +15,7 @@ import vaultsnapshot.errors.Problems;
  * @param wildcard whether the pattern begins with {@code *.}
  * @param port the only allowed port; empty allows every port
  */
-public record HostPattern(String host, boolean wildcard, OptionalInt port) {
+public record HostPattern(String host, boolean wildcard, Optional<Integer> port) {
   private static final Pattern SYNTAX =
       Pattern.compile(
           "(\\*\\.)?([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?|\\[[0-9a-f:.]+])(?::(\\d{1,5}))?");
@@ -26,9 +24,10 @@ public record HostPattern(String host, boolean wildcard, OptionalInt port) {
   public static Optional<HostPattern> read(String subject, String text, Problems problems) {
     Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
     if (matcher.matches()) {
-      HostPattern pattern =
-          new HostPattern(matcher.group(2), matcher.group(1) != null, port(matcher.group(3)));
-      if (!pattern.matchesTopLevelDomain()) {
+      Optional<Integer> port = Optional.ofNullable(matcher.group(3)).map(Integer::valueOf);
+      HostPattern pattern = new HostPattern(matcher.group(2), matcher.group(1) != null, port);
+      // A wildcard must not stand for a whole top-level domain.
+      if (!pattern.wildcard || pattern.host.contains(".")) {
         return Optional.of(pattern);
       }
     }
@@ -40,7 +39,7 @@ public record HostPattern(String host, boolean wildcard, OptionalInt port) {
 
   /** Returns whether the host and port of {@code address} match. */
   public boolean matches(URI address) {
-    return (port.isEmpty() || address.getRawAuthority().endsWith(":" + port.getAsInt()))
+    return (port.isEmpty() || address.getRawAuthority().endsWith(":" + port.get()))
         && matchesHost(VaultAddressParser.host(address));
   }
 
@@ -50,13 +49,5 @@ public record HostPattern(String host, boolean wildcard, OptionalInt port) {
     }
     int dot = name.indexOf('.');
     return dot > 0 && name.substring(dot + 1).equals(host);
-  }
-
-  private boolean matchesTopLevelDomain() {
-    return wildcard && host.indexOf('.') < 0;
-  }
-
-  private static OptionalInt port(@Nullable String digits) {
-    return digits == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(digits));
   }
 }

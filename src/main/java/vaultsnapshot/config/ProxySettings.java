@@ -1,5 +1,6 @@
 package vaultsnapshot.config;
 
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -19,10 +20,6 @@ public record ProxySettings(
     Optional<URI> proxy, Optional<Secret> credentials, List<String> excluded) {
   public static final ProxySettings NONE =
       new ProxySettings(Optional.empty(), Optional.empty(), List.of());
-
-  public ProxySettings {
-    excluded = List.copyOf(excluded);
-  }
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static ProxySettings read(Environment environment) {
@@ -99,18 +96,10 @@ public record ProxySettings(
       byte[] first = InetAddress.ofLiteral(parts[0]).getAddress();
       byte[] address = InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")).getAddress();
       int bits = Integer.parseInt(parts[1]);
-      return first.length == address.length && commonBits(first, address) >= bits;
+      int differentBits = new BigInteger(1, first).xor(new BigInteger(1, address)).bitLength();
+      return first.length == address.length && first.length * Byte.SIZE - differentBits >= bits;
     } catch (IllegalArgumentException notAnAddress) {
       return false;
     }
-  }
-
-  private static int commonBits(byte[] first, byte[] second) {
-    int index = Arrays.mismatch(first, second);
-    return index < 0
-        ? first.length * Byte.SIZE
-        : index * Byte.SIZE
-            + Integer.numberOfLeadingZeros((first[index] ^ second[index]) & 0xff)
-            - (Integer.SIZE - Byte.SIZE);
   }
 }

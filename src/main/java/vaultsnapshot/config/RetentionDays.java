@@ -24,7 +24,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     Optional<String> text = environment.text(VARIABLE);
     Optional<RetentionDays> days = text.flatMap(RetentionDays::parse);
     if (text.isPresent() && days.isEmpty()) {
-      environment.problems().add(VARIABLE, "is '" + text.get() + "'. Set it to " + EXPECTED);
+      environment.refuse(VARIABLE, ". Set it to " + EXPECTED);
     }
     return days;
   }

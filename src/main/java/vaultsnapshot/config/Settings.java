@@ -6,9 +6,6 @@ import java.util.List;
 /** The snapshot function's settings from the environment. */
 public record Settings(
     List<URI> vaultAddresses, ProxySettings proxy, StorageSettings storage, StagingMode staging) {
-  public Settings {
-    vaultAddresses = List.copyOf(vaultAddresses);
-  }
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static Settings read(Environment environment) {

@@ -1,7 +1,5 @@
 package vaultsnapshot.config;
 
-import java.util.Locale;
-
 /** Selects how the function moves a snapshot from Vault to S3. */
 public enum StagingMode {
   /** Verify and upload the snapshot during the download. This is the default. */
@@ -14,13 +12,9 @@ public enum StagingMode {
   /** Reads the variable {@code STAGING}, ignoring case. */
   public static StagingMode read(Environment environment) {
     String value = environment.text(VARIABLE).orElse("stream");
-    return switch (value.toLowerCase(Locale.ROOT)) {
-      case "stream" -> STREAM;
-      case "tmp" -> TMP;
-      default -> {
-        environment.problems().add(VARIABLE, "is '" + value + "'. Use stream or tmp");
-        yield STREAM;
-      }
-    };
+    if (!value.matches("(?i)stream|tmp")) {
+      environment.refuse(VARIABLE, ". Use stream or tmp");
+    }
+    return value.equalsIgnoreCase("tmp") ? TMP : STREAM;
   }
 }

@@ -53,20 +53,13 @@ public record StorageSettings(
   public static StorageSettings readWithOptionalCluster(Environment environment) {
     String bucket = environment.required(BUCKET, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
-      environment
-          .problems()
-          .add(
-              BUCKET,
-              "is '" + bucket + "', which isn't a bucket name. Use a name such as vault-snapshots");
+      environment.refuse(BUCKET, ", which isn't a bucket name. Use a name such as vault-snapshots");
     }
     String cluster = environment.text(CLUSTER).orElse("");
     if (!cluster.isEmpty() && !isValidClusterName(cluster)) {
-      environment
-          .problems()
-          .add(
-              CLUSTER,
-              "is '%s'. Use up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit"
-                  .formatted(cluster));
+      environment.refuse(
+          CLUSTER,
+          ". Use up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit");
     }
     return new StorageSettings(
         bucket,

@@ -101,8 +101,6 @@ public final class VaultAddressParser {
 
   /** Reports why an address can't be used. */
   public static final class UnusableAddressException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     UnusableAddressException(String reason) {
       super(reason);
     }

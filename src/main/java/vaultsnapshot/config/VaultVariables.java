@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.errors.Problems;
+import vaultsnapshot.text.Json;
 
 /**
  * Reads the environment variables of Vault's and OpenBao's own command lines. Use the results only
@@ -22,16 +23,6 @@ import vaultsnapshot.errors.Problems;
  */
 public final class VaultVariables {
   private static final String NO_TOKEN = "none";
-
-  /** The variables that name PEM files, and the keys of the secret with their contents. */
-  private static final Map<String, String> PEM_FILES =
-      Map.of(
-          "VAULT_CACERT", "ca_cert",
-          "VAULT_CLIENT_CERT", "client_cert",
-          "VAULT_CLIENT_KEY", "client_key");
-
-  private static final String VAULT = "VAULT_";
-  private static final String BAO = "BAO_";
 
   private VaultVariables() {}
 
@@ -42,22 +33,13 @@ public final class VaultVariables {
   public static Environment withBaoVariables(Map<String, String> variables) {
     Map<String, String> all = new HashMap<>(variables);
     Map<String, String> replaced = new HashMap<>();
-    for (String name :
-        List.of(
-            "ADDR",
-            "TOKEN",
-            "CACERT",
-            "CAPATH",
-            "CLIENT_CERT",
-            "CLIENT_KEY",
-            "TLS_SERVER_NAME",
-            "NAMESPACE")) {
-      String value = variables.getOrDefault(BAO + name, "");
-      if (variables.getOrDefault(VAULT + name, "").isBlank() && !value.isBlank()) {
-        all.put(VAULT + name, value);
-        replaced.put(VAULT + name, BAO + name);
+    variables.forEach((bao, value) -> {
+      String vault = bao.replaceFirst("^BAO_", "VAULT_");
+      if (variables.getOrDefault(vault, "").isBlank() && !value.isBlank()) {
+        all.put(vault, value);
+        replaced.put(vault, bao);
       }
-    }
+    });
     if (all.getOrDefault("VAULT_TOKEN", "").isBlank()) {
       readLoginToken(variables).ifPresent(token -> all.put("VAULT_TOKEN", token));
     }
@@ -110,36 +92,37 @@ public final class VaultVariables {
 
   /** Reads how to connect, without the token. */
   public static VaultSettings settings(Environment environment) {
-    return settings(environment, read(environment, NO_TOKEN));
-  }
-
-  private static VaultSettings settings(Environment environment, ClusterSecret secret) {
+    ClusterSecret secret = read(environment, NO_TOKEN);
     return secret.settings(VaultAddressParser.read(environment), ProxySettings.read(environment));
   }
 
   private static ClusterSecret read(Environment environment, String token) {
-    JsonObject secret = new JsonObject();
-    secret.addProperty("token", token);
-    PEM_FILES.forEach((variable, key) ->
-        environment
-            .text(variable)
-            .flatMap(file -> readPem(environment, variable, file))
-            .ifPresent(pem -> secret.addProperty(key, pem)));
-    if (!secret.has("ca_cert")) {
-      environment
-          .text("VAULT_CAPATH")
-          .flatMap(folder -> readPemFolder(environment, folder))
-          .ifPresent(pem -> secret.addProperty("ca_cert", pem));
-    }
-    environment
-        .text("VAULT_TLS_SERVER_NAME")
-        .ifPresent(name -> secret.addProperty("tls_server_name", name));
+    Optional<String> cas =
+        readPem(environment, "VAULT_CACERT")
+            .or(() ->
+                environment.text("VAULT_CAPATH").flatMap(all -> readPemFolder(environment, all)));
+    JsonObject secret =
+        Json.of(
+            "token",
+            token,
+            "ca_cert",
+            cas,
+            "client_cert",
+            readPem(environment, "VAULT_CLIENT_CERT"),
+            "client_key",
+            readPem(environment, "VAULT_CLIENT_KEY"),
+            "tls_server_name",
+            environment.text("VAULT_TLS_SERVER_NAME"));
     return ClusterSecret.read(
         secret.toString(), VaultVariables::variableOf, environment.problems());
   }
 
   private static String variableOf(String key) {
     return key.equals("ca_cert") ? "VAULT_CACERT" : "VAULT_" + key.toUpperCase(Locale.ROOT);
+  }
+
+  private static Optional<String> readPem(Environment environment, String variable) {
+    return environment.text(variable).flatMap(file -> readPem(environment, variable, file));
   }
 
   private static Optional<String> readPem(Environment environment, String variable, String file) {
@@ -161,11 +144,8 @@ public final class VaultVariables {
               .flatMap(file -> readPem(environment, "VAULT_CAPATH", file.toString()).stream())
               .collect(Collectors.joining("\n")));
     } catch (IOException | UncheckedIOException | InvalidPathException unreadable) {
-      environment
-          .problems()
-          .add(
-              "VAULT_CAPATH",
-              "is '%s', which can't be read. Set it to a folder with PEM files".formatted(folder));
+      environment.refuse(
+          "VAULT_CAPATH", ", which can't be read. Set it to a folder with PEM files");
       return Optional.empty();
     }
   }

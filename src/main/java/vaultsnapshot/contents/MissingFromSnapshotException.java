@@ -4,8 +4,6 @@ import vaultsnapshot.errors.ExplainedException;
 
 /** The snapshot doesn't have what the user asked for. An older one may have it. */
 public final class MissingFromSnapshotException extends ExplainedException {
-  private static final long serialVersionUID = 1L;
-
   public MissingFromSnapshotException(String message) {
     super(message);
   }

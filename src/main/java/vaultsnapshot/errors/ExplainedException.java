@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * secret.
  */
 public class ExplainedException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   private static final int MAX_LENGTH = 8_000;
 
   private final boolean canRetry;

@@ -4,9 +4,7 @@ import java.util.List;
 
 /** Reports all problems in the settings, the event or the secret. Retrying can't help. */
 public final class InvalidInputException extends ExplainedException {
-  private static final long serialVersionUID = 1L;
-
-  private final transient List<String> problems;
+  private final List<String> problems;
 
   /**
    * Creates an exception whose message contains all problems.
@@ -17,6 +15,10 @@ public final class InvalidInputException extends ExplainedException {
   public InvalidInputException(String source, List<String> problems) {
     super(source + ": " + Problems.firstOf(problems, ". "));
     this.problems = List.copyOf(problems);
+  }
+
+  public InvalidInputException(String source, String problem) {
+    this(source, List.of(problem));
   }
 
   /** Returns the problems, one line each. */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
-import java.util.stream.Stream;
 import vaultsnapshot.config.NativeCrypto;
 import vaultsnapshot.config.Version;
 import vaultsnapshot.telemetry.Log;
@@ -22,7 +21,7 @@ record InvocationContext(Context context, Log log, Metrics metrics, Instant star
     return new InvocationContext(
         context,
         log.with(field("cluster", cluster), field("requestId", context.getAwsRequestId())),
-        new Metrics(System.out, clock, cluster.isEmpty() ? "unknown" : cluster),
+        new Metrics(log, cluster.isEmpty() ? "unknown" : cluster),
         clock.instant());
   }
 
@@ -47,9 +46,6 @@ record InvocationContext(Context context, Log log, Metrics metrics, Instant star
 
   void logEnd(LogField... results) {
     Duration duration = Duration.between(startedAt, Instant.now());
-    log.info(
-        "Finished",
-        Stream.concat(Stream.of(results), Stream.of(field("durationMs", duration.toMillis())))
-            .toArray(LogField[]::new));
+    log.with(results).info("Finished", field("durationMs", duration.toMillis()));
   }
 }

@@ -169,7 +169,7 @@ final class CertificateAuthorities implements Items {
     if (body.get("issuer_ref") instanceof JsonNull) {
       throw new ExplainedException("Its CA is missing. Recover that first.");
     }
-    api.write(target, body, new JsonObject());
+    api.write(target, body);
   }
 
   /** A role can name its CA by an ID, and a recovered CA has a new one. A missing CA has null. */
@@ -201,20 +201,20 @@ final class CertificateAuthorities implements Items {
     JsonObject imported = api.write(live.path() + "issuers/import/bundle", bundle, bundle);
     String id = importedIssuer(imported, certificate(entry));
     String issuer = live.path() + "issuer/" + id;
-    JsonObject written = api.write(issuer, issuerSettings(entry), new JsonObject());
+    JsonObject written = api.write(issuer, issuerSettings(entry));
     Optional<String> keyName = key.flatMap(CertificateAuthorities::name);
 
     if (keyName.isPresent()) {
       JsonObject name = new JsonObject();
       name.addProperty("key_name", keyName.get());
       String keyId = written.get("key_id").getAsString();
-      api.write(live.path() + "key/" + keyId, name, new JsonObject());
+      api.write(live.path() + "key/" + keyId, name);
     }
     JsonObject config = entries.getOrDefault("config/issuers", new JsonObject());
     if (hasNoDefault && Json.text(config, "default").equals(Optional.of(oldId))) {
       JsonObject newDefault = config.deepCopy();
       newDefault.addProperty("default", id);
-      api.write(live.path() + "config/issuers", newDefault, new JsonObject());
+      api.write(live.path() + "config/issuers", newDefault);
     }
     liveIssuers.put(certificate(entry), written);
   }

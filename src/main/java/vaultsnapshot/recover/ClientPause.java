@@ -151,7 +151,7 @@ final class ClientPause {
   private static void write(DataApi api, Map<String, JsonObject> settings)
       throws VaultException, InterruptedException {
     for (Map.Entry<String, JsonObject> setting : settings.entrySet()) {
-      api.write(setting.getKey(), setting.getValue(), new JsonObject());
+      api.write(setting.getKey(), setting.getValue());
     }
   }
 

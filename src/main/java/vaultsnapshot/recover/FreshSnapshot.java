@@ -26,7 +26,7 @@ public record FreshSnapshot(StagedFile file, long raftIndex) implements AutoClos
     try (SnapshotDownload download = cluster.download()) {
       VerifiedSnapshot verified =
           BoundedCall.run(
-              () -> ArchiveVerifier.verify(new CopyingInputStream(download.body(), file)),
+              () -> ArchiveVerifier.verify(new CopyingInputStream(download, file)),
               Instant.now().plus(Duration.ofHours(1)),
               download::abort);
       return new FreshSnapshot(file, verified.meta().index());

@@ -72,7 +72,7 @@ final class MissingEngine {
     for (String name : List.of("local", "seal_wrap", "external_entropy_access")) {
       Json.flag(engine.description(), name).ifPresent(on -> body.addProperty(name, on));
     }
-    api.write("sys/mounts/" + path.replaceFirst("/$", ""), body, new JsonObject());
+    api.write("sys/mounts/" + path.replaceFirst("/$", ""), body);
     // A standby of OpenBao learns of it a moment later.
     Polling.until(UPGRADE_LIMIT, () -> LiveEngine.find(api, path).isPresent());
     if (version().equals(Optional.of("2"))) {

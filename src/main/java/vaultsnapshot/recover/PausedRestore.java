@@ -214,7 +214,5 @@ public final class PausedRestore {
     }
   }
 
-  private static final class OtherWriteException extends IOException {
-    private static final long serialVersionUID = 1L;
-  }
+  private static final class OtherWriteException extends IOException {}
 }

@@ -58,7 +58,7 @@ record Policies(DataApi api, Map<String, JsonObject> policies) implements Items 
   private void write(String target, String text) throws IOException, InterruptedException {
     JsonObject body = new JsonObject();
     body.addProperty("policy", text);
-    api.write(target, body, new JsonObject());
+    api.write(target, body);
   }
 
   /** Leaves out the cluster's data. */

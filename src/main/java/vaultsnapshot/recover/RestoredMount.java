@@ -38,7 +38,7 @@ public final class RestoredMount {
       // Standbys of OpenBao notice a mount only when its entry is written.
       JsonObject unchanged = new JsonObject();
       unchanged.add("description", mount.description().get("description"));
-      api.write("sys/mounts/" + mount.path() + "tune", unchanged, new JsonObject());
+      api.write("sys/mounts/" + mount.path() + "tune", unchanged);
       return mount.type().equals("database") ? connect(api, mount.path()) : List.of();
     } catch (VaultException failure) {
       return List.of(
@@ -53,7 +53,7 @@ public final class RestoredMount {
     List<String> problems = new ArrayList<>();
     for (String name : api.list(engine + "config")) {
       try {
-        api.write(engine + "reset/" + name, new JsonObject(), new JsonObject());
+        api.write(engine + "reset/" + name, new JsonObject());
       } catch (VaultException failure) {
         String path = engine + "config/" + name;
         problems.add(

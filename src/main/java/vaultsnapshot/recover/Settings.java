@@ -37,11 +37,11 @@ final class Settings {
         target -> {
           if (!mountChanges(engine, target).isEmpty()) {
             String path = "sys/mounts/" + target + "tune";
-            api.write(path, engine.settings(), new JsonObject());
+            api.write(path, engine.settings());
           }
           for (Map.Entry<String, JsonObject> other : others.entrySet()) {
             if (!changes(other, target).isEmpty()) {
-              api.write(target + other.getKey(), other.getValue(), new JsonObject());
+              api.write(target + other.getKey(), other.getValue());
             }
           }
         });

@@ -109,7 +109,7 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
 
   private void write(String target, JsonObject backup) throws IOException, InterruptedException {
     if (api.read(target).isPresent()) {
-      api.write(target + "/config", settings(backup), new JsonObject());
+      api.write(target + "/config", settings(backup));
       return;
     }
     JsonObject body = new JsonObject();

@@ -2,7 +2,6 @@ package vaultsnapshot.restore;
 
 import java.io.IOException;
 import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.archive.SnapshotMeta;
 import vaultsnapshot.contents.OpenSnapshot;
@@ -106,9 +105,8 @@ public record RestorePlan(
     if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
       throw new InvalidInputException(
           "--copy",
-          List.of(
-              "the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that becomes the copy, or to a new one. The cluster was not changed."
-                  .formatted(target.address())));
+          "the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that becomes the copy, or to a new one. The cluster was not changed."
+              .formatted(target.address()));
     }
   }
 }

@@ -90,7 +90,7 @@ public record TargetCluster(
 
   InvalidInputException notNew(String reason) {
     return new InvalidInputException(
-        "--new-cluster", List.of(address() + " " + reason + ". The cluster was not changed."));
+        "--new-cluster", address() + " " + reason + ". The cluster was not changed.");
   }
 
   /**
@@ -99,7 +99,7 @@ public record TargetCluster(
   private static SnapshotOrigin readOrigin(VaultSession cluster)
       throws IOException, InterruptedException {
     try (SnapshotDownload snapshot = cluster.download()) {
-      return SnapshotOrigin.readBeginning(snapshot.body());
+      return SnapshotOrigin.readBeginning(snapshot);
     }
   }
 

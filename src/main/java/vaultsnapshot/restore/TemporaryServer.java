@@ -12,17 +12,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.UUID;
+import vaultsnapshot.config.Environment;
 import vaultsnapshot.config.Login;
-import vaultsnapshot.config.ProxySettings;
 import vaultsnapshot.config.Secret;
-import vaultsnapshot.config.VaultSettings;
+import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.RewriteReport;
 import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotRewriter;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.errors.Problems;
 import vaultsnapshot.vault.Polling;
 import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.SystemApi.InitialKeys;
@@ -72,16 +73,9 @@ public final class TemporaryServer implements AutoCloseable {
     configuration.addProperty("cluster_name", name);
     ServerProcess process = ServerProcess.start(server.program(), ownFolder, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
-    VaultClient vault =
-        new VaultClient(
-            new VaultSettings(
-                List.of(address),
-                ProxySettings.NONE,
-                List.of(),
-                Optional.empty(),
-                List.of(),
-                Optional.empty()),
-            deadline);
+    Environment addressOnly =
+        new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
+    VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
     try {
       await(process, () -> vault.system().sealStatus(address).sealed());
       InitialKeys keys = vault.system().initialize(address);
@@ -195,7 +189,7 @@ public final class TemporaryServer implements AutoCloseable {
   private OpenSnapshot openOwn(VaultSession cluster) throws IOException, InterruptedException {
     byte[] empty;
     try (SnapshotDownload download = cluster.download()) {
-      empty = download.body().readAllBytes();
+      empty = download.readAllBytes();
     }
     byte[] key = Base64.getDecoder().decode(keys.unsealKey().value());
     return new SealedSnapshot(() -> new ByteArrayInputStream(empty)).unseal(List.of(key));

@@ -2,9 +2,7 @@ package vaultsnapshot.s3;
 
 /** Another run, or an earlier attempt of this run, has stored a snapshot under the same key. */
 public final class AlreadyCommittedException extends BucketException {
-  private static final long serialVersionUID = 1L;
-
-  private final transient BucketObject existing;
+  private final BucketObject existing;
 
   AlreadyCommittedException(BucketObject existing, Throwable cause) {
     super(

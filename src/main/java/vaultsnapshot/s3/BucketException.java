@@ -6,8 +6,6 @@ import vaultsnapshot.errors.ExplainedException;
 
 /** A failed request to S3. */
 public class BucketException extends ExplainedException {
-  private static final long serialVersionUID = 1L;
-
   /** Creates a failure that another attempt can't fix. */
   BucketException(String message) {
     this(message, false, null);

@@ -40,10 +40,6 @@ public record BucketObject(
   /** The metadata key for the id of the cluster that the snapshot was taken from. */
   public static final String CLUSTER_ID = "cluster-id";
 
-  public BucketObject {
-    metadata = Map.copyOf(metadata);
-  }
-
   /** Whether an object can be read now. Restoring an archived one takes minutes to two days. */
   public enum Availability {
     READABLE,

@@ -29,9 +29,6 @@ public record LifecycleRule(
     boolean removesVersions,
     boolean archives,
     Optional<Integer> abortDays) {
-  public LifecycleRule {
-    tags = Map.copyOf(tags);
-  }
 
   static LifecycleRule of(software.amazon.awssdk.services.s3.model.LifecycleRule rule) {
     Optional<LifecycleRuleFilter> filter = Optional.ofNullable(rule.filter());

@@ -5,8 +5,6 @@ package vaultsnapshot.s3;
  * stored, so the upload isn't aborted.
  */
 public final class UnclearCommitException extends BucketException {
-  private static final long serialVersionUID = 1L;
-
   UnclearCommitException(BucketException commit) {
     super(commit.getMessage(), true, commit);
   }

@@ -65,7 +65,7 @@ public final class CatalogConnection implements AutoCloseable {
     if (snapshot.matches(DATE) && TimeConverter.endOf(snapshot).isEmpty()) {
       throw new InvalidInputException(
           "Unknown date '" + snapshot + "'",
-          List.of("write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z"));
+          "write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z");
     }
     try {
       CatalogConnection store = open(context, Map.of());
@@ -146,7 +146,7 @@ public final class CatalogConnection implements AutoCloseable {
     }
     throw new InvalidInputException(
         "Settings",
-        List.of("CLUSTER_NAME isn't set. Set it to the cluster's folder in the bucket. " + found));
+        "CLUSTER_NAME isn't set. Set it to the cluster's folder in the bucket. " + found);
   }
 
   private static CatalogConnection open(CommandContext context, Map<String, String> replaced)
@@ -218,10 +218,9 @@ public final class CatalogConnection implements AutoCloseable {
   private static InvalidInputException unknownSnapshot(String text) {
     return new InvalidInputException(
         "Unknown snapshot '" + text + "'",
-        List.of(
-            Files.isDirectory(Path.of(text))
-                ? "it is a folder. Name the file in it"
-                : "it is neither a file nor a snapshot's name, key or address. Use for example 20261122T020000Z, prod/20261122T020000Z.snap or s3://bucket/prod/20261122T020000Z.snap. A snapshot of another tool needs its whole address"));
+        Files.isDirectory(Path.of(text))
+            ? "it is a folder. Name the file in it"
+            : "it is neither a file nor a snapshot's name, key or address. Use for example 20261122T020000Z, prod/20261122T020000Z.snap or s3://bucket/prod/20261122T020000Z.snap. A snapshot of another tool needs its whole address");
   }
 
   @Override
@@ -240,8 +239,7 @@ public final class CatalogConnection implements AutoCloseable {
     } catch (SdkClientException none) {
       throw new InvalidInputException(
           "Settings",
-          List.of(
-              "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the bucket's Region, such as eu-central-1"));
+          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the bucket's Region, such as eu-central-1");
     }
   }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import vaultsnapshot.errors.ExplainedException;
 
 /**
@@ -29,29 +30,23 @@ public final class StagedFile extends OutputStream {
   private static final long RESERVE_BYTES = 16L << 20;
 
   private final Path directory;
-  private final FreeSpace freeSpace;
+  private final LongSupplier freeSpace;
   private final FileChannel channel;
 
-  private StagedFile(Path directory, FreeSpace freeSpace, FileChannel channel) {
+  StagedFile(Path directory, LongSupplier freeSpace) throws IOException {
     this.directory = directory;
     this.freeSpace = freeSpace;
-    this.channel = channel;
+    this.channel =
+        FileChannel.open(
+            directory.resolve("vault-snapshot-" + UUID.randomUUID() + ".tmp"),
+            Set.of(CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE, NOFOLLOW_LINKS),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 
   /** Creates an empty file in {@code directory}. */
   public static StagedFile createIn(Path directory) throws IOException {
     // Files.getFileStore() would fail in a chroot, which people use in rescue systems.
-    return createIn(directory, directory.toFile()::getUsableSpace);
-  }
-
-  static StagedFile createIn(Path directory, FreeSpace freeSpace) throws IOException {
-    Path file = directory.resolve("vault-snapshot-" + UUID.randomUUID() + ".tmp");
-    FileChannel channel =
-        FileChannel.open(
-            file,
-            Set.of(CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE, NOFOLLOW_LINKS),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    return new StagedFile(directory, freeSpace, channel);
+    return new StagedFile(directory, directory.toFile()::getUsableSpace);
   }
 
   @Override
@@ -80,7 +75,7 @@ public final class StagedFile extends OutputStream {
    */
   public void requireSpace(long bytes) throws IOException {
     long needed = bytes + RESERVE_BYTES;
-    long usable = freeSpace.usableBytes();
+    long usable = freeSpace.getAsLong();
     if (usable < needed) {
       throw new ExplainedException(
           "%s is too small for the snapshot: %d more bytes are needed, but only %d are free. Set TMPDIR to another folder. In Lambda, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
@@ -101,11 +96,6 @@ public final class StagedFile extends OutputStream {
   @Override
   public void close() throws IOException {
     channel.close();
-  }
-
-  @FunctionalInterface
-  interface FreeSpace {
-    long usableBytes() throws IOException;
   }
 
   /** Has its own position, so that the file can be read several times. */

@@ -2,14 +2,12 @@ package vaultsnapshot.telemetry;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import vaultsnapshot.errors.Failures;
 
 /** Formats failures for log lines. */
 final class FailureText {
-  private static final int MAX_CAUSES = 10;
 
   /** CloudWatch accepts log events of up to 256 KB. */
   private static final int MAX_STACK_CHARACTERS = 32_000;
@@ -23,13 +21,9 @@ final class FailureText {
    * failures in brackets.
    */
   static String chain(Throwable failure) {
-    List<String> causes = new ArrayList<>();
-    Optional<Throwable> cause = Optional.of(failure);
-    while (cause.isPresent() && causes.size() < MAX_CAUSES) {
-      causes.add(withSuppressed(cause.get()));
-      cause = Optional.ofNullable(cause.get().getCause());
-    }
-    return String.join("; caused by ", causes);
+    return Failures.chain(failure).stream()
+        .map(FailureText::withSuppressed)
+        .collect(Collectors.joining("; caused by "));
   }
 
   /** Returns the stack trace, shortened if it is too long for a log event. */

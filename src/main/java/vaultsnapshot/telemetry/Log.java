@@ -2,66 +2,65 @@ package vaultsnapshot.telemetry;
 
 import com.google.gson.JsonObject;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.stream.Stream;
+import vaultsnapshot.text.Json;
+import vaultsnapshot.text.Printable;
 
 /**
  * Writes log lines as JSON objects. Use it instead of Lambda's own logger, which would wrap each
  * object into a string.
  */
-public final class Log {
-  private enum Level {
+public record Log(PrintStream out, InstantSource clock, List<LogField> context) {
+  enum Level {
     INFO,
     WARN,
     ERROR
   }
 
-  private final JsonLines lines;
-  private final InstantSource clock;
-  private final List<LogField> context;
-
-  private Log(JsonLines lines, InstantSource clock, List<LogField> context) {
-    this.lines = lines;
-    this.clock = clock;
-    this.context = context;
-  }
+  /** The format of Lambda's own log lines. */
+  private static final DateTimeFormatter MILLISECONDS =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
   /** Returns a log that writes to {@code out} and never closes it. */
   public static Log to(PrintStream out, InstantSource clock) {
-    return new Log(new JsonLines(out), clock, List.of());
+    return new Log(out, clock, List.of());
   }
 
   /** Returns a log that adds these fields to every line. */
   public Log with(LogField... fields) {
-    return new Log(lines, clock, Stream.concat(context.stream(), Stream.of(fields)).toList());
+    return new Log(out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList());
   }
 
   /** Logs an event of normal operation. */
   public void info(String message, LogField... fields) {
-    lines.write(line(Level.INFO, message, fields));
+    write(line(Level.INFO, message, fields));
   }
 
   /** Logs a problem that doesn't stop the run. */
   public void warn(String message, LogField... fields) {
-    lines.write(line(Level.WARN, message, fields));
+    write(line(Level.WARN, message, fields));
   }
 
   /** Logs a failure that doesn't stop the run. */
   public void warn(String message, Throwable failure, LogField... fields) {
-    lines.write(failureLine(Level.WARN, message, failure, fields));
+    write(failureLine(Level.WARN, message, failure, fields));
   }
 
   /** Logs a failure that ends the run and whose message explains it. */
   public void error(String message, Throwable failure, LogField... fields) {
-    lines.write(failureLine(Level.ERROR, message, failure, fields));
+    write(failureLine(Level.ERROR, message, failure, fields));
   }
 
   /** Logs a failure that may be a bug, with its stack trace. */
   public void unexpected(String message, Throwable failure, LogField... fields) {
     JsonObject line = failureLine(Level.ERROR, message, failure, fields);
     line.addProperty("stack", FailureText.stack(failure));
-    lines.write(line);
+    write(line);
   }
 
   private JsonObject failureLine(
@@ -72,12 +71,23 @@ public final class Log {
   }
 
   private JsonObject line(Level level, String message, LogField... fields) {
-    JsonObject line = new JsonObject();
-    line.addProperty("timestamp", JsonLines.timestamp(clock.instant()));
-    line.addProperty("level", level.name());
+    JsonObject line = emptyLine(level);
     line.addProperty("message", message);
     Stream.concat(context.stream(), Stream.of(fields))
         .forEach(field -> line.add(field.name(), field.value()));
     return line;
+  }
+
+  JsonObject emptyLine(Level level) {
+    return Json.of("timestamp", MILLISECONDS.format(clock.instant()), "level", level.name());
+  }
+
+  /**
+   * Writes the line in one call, because Lambda makes a log event of each call. This also keeps
+   * lines of several threads apart.
+   */
+  void write(JsonObject line) {
+    out.writeBytes((Printable.line(line.toString()) + "\n").getBytes(StandardCharsets.UTF_8));
+    out.flush();
   }
 }

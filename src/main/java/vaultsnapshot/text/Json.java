@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads untrusted JSON strictly. No message contains any part of the JSON, because it may contain
@@ -34,10 +36,9 @@ public final class Json {
    */
   public static final int MAX_DEPTH = 1_000;
 
-  private static final Gson GSON =
-      new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create();
-
-  private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
+  /** By default, Gson drops fields whose value is null. */
+  private static final Gson STRICT =
+      new GsonBuilder().setStrictness(Strictness.STRICT).serializeNulls().create();
 
   /** Allows line breaks in strings. */
   private static final Gson HAND_WRITTEN =
@@ -50,11 +51,36 @@ public final class Json {
       Pattern.compile(
           "\"(?:[^\"\\\\]|\\\\.)*+\"|-?(?:0|[1-9][0-9]*+)(?:[.][0-9]++)?+(?:[eE][-+]?[0-9]++)?+");
 
+  private static final Gson GSON =
+      new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create();
+
   private Json() {}
 
   /** Converts a JSON object to a map. */
   public static Map<String, Object> map(String json) {
     return GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
+  }
+
+  /**
+   * Builds an object from names and values in turn. A value is JSON, a text, a number, a boolean,
+   * or a collection of these. An empty {@link Optional} leaves out its name.
+   */
+  public static JsonObject of(Object... namesAndValues) {
+    JsonObject object = new JsonObject();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      if (!Optional.empty().equals(namesAndValues[i + 1])) {
+        object.add((String) namesAndValues[i], element(namesAndValues[i + 1]));
+      }
+    }
+    return object;
+  }
+
+  private static JsonElement element(Object value) {
+    return switch (value) {
+      case JsonElement json -> json;
+      case Optional<?> present -> element(present.orElseThrow());
+      case null, default -> STRICT.toJsonTree(value);
+    };
   }
 
   /**
@@ -151,9 +177,7 @@ public final class Json {
 
   /** Returns the string at {@code name}, or empty if there is none. */
   public static Optional<String> text(JsonObject object, String name) {
-    return Optional.ofNullable(object.get(name))
-        .filter(element -> element.isJsonPrimitive() && element.getAsJsonPrimitive().isString())
-        .map(JsonElement::getAsString);
+    return primitive(object, name).filter(JsonPrimitive::isString).map(JsonElement::getAsString);
   }
 
   /**
@@ -165,23 +189,42 @@ public final class Json {
 
   /** Returns the integer at {@code name}, or empty if there is none or it doesn't fit a long. */
   public static Optional<Long> wholeNumber(JsonObject object, String name) {
-    return Optional.ofNullable(object.get(name))
-        .filter(element -> element.isJsonPrimitive() && element.getAsJsonPrimitive().isNumber())
-        .flatMap(Json::toLong);
+    return primitive(object, name).filter(JsonPrimitive::isNumber).flatMap(Json::toLong);
   }
 
   /** Returns the boolean at {@code name}, or empty if there is none. */
   public static Optional<Boolean> flag(JsonObject object, String name) {
-    return Optional.ofNullable(object.get(name))
-        .filter(element -> element.isJsonPrimitive() && element.getAsJsonPrimitive().isBoolean())
-        .map(JsonElement::getAsBoolean);
+    return primitive(object, name).filter(JsonPrimitive::isBoolean).map(JsonElement::getAsBoolean);
   }
 
   /** Returns the object at {@code name}, or empty if there is none. */
   public static Optional<JsonObject> object(JsonObject object, String name) {
-    return Optional.ofNullable(object.get(name))
-        .filter(JsonElement::isJsonObject)
-        .map(JsonElement::getAsJsonObject);
+    return object.get(name) instanceof JsonObject found ? Optional.of(found) : Optional.empty();
+  }
+
+  /** Returns the object at {@code name}, or a new one if there is none. */
+  public static JsonObject objectOrEmpty(JsonObject object, String name) {
+    return object(object, name).orElseGet(JsonObject::new);
+  }
+
+  /** Returns the objects in the array at {@code name}. Vault writes null for an empty array. */
+  public static List<JsonObject> objects(JsonObject object, String name) {
+    return array(object, name, JsonObject.class).toList();
+  }
+
+  /** Returns the texts in the array at {@code name}, and none if there is no array. */
+  public static List<String> texts(JsonObject object, String name) {
+    return array(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
+  }
+
+  private static <T> Stream<T> array(JsonObject object, String name, Class<T> type) {
+    List<JsonElement> all =
+        object.get(name) instanceof JsonArray array ? array.asList() : List.of();
+    return all.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  private static Optional<JsonPrimitive> primitive(JsonObject object, String name) {
+    return object.get(name) instanceof JsonPrimitive found ? Optional.of(found) : Optional.empty();
   }
 
   private static Optional<Long> toLong(JsonElement element) {

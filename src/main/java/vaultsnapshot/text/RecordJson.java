@@ -2,23 +2,13 @@ package vaultsnapshot.text;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
-import com.google.gson.TypeAdapter;
-import com.google.gson.TypeAdapterFactory;
 import com.google.gson.annotations.SerializedName;
-import com.google.gson.reflect.TypeToken;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -27,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,40 +30,41 @@ public final class RecordJson {
       new GsonBuilder()
           .setPrettyPrinting()
           .disableHtmlEscaping()
-          .registerTypeAdapterFactory(new RecordsAndOptionals())
+          .registerTypeAdapter(Instant.class, writeAs(Instant::toString))
+          .registerTypeAdapter(Duration.class, writeAs(Duration::toMillis))
+          .registerTypeAdapter(Optional.class, writeAs((Optional<?> value) -> value.orElse(null)))
+          .registerTypeHierarchyAdapter(Enum.class, writeAs(RecordJson::label))
           .registerTypeAdapter(
-              Instant.class,
-              (JsonSerializer<Instant>) (time, _, _) -> new JsonPrimitive(time.toString()))
+              Instant.class, readWith((json, _, _) -> Instant.parse(json.getAsString())))
           .registerTypeAdapter(
-              Instant.class,
-              (JsonDeserializer<Instant>) (json, _, _) -> Instant.parse(json.getAsString()))
-          .registerTypeAdapter(
-              Duration.class,
-              (JsonSerializer<Duration>) (time, _, _) -> new JsonPrimitive(time.toMillis()))
-          .registerTypeAdapter(
-              Duration.class,
-              (JsonDeserializer<Duration>) (json, _, _) -> Duration.ofMillis(json.getAsLong()))
+              Duration.class, readWith((json, _, _) -> Duration.ofMillis(json.getAsLong())))
           .registerTypeHierarchyAdapter(
-              Enum.class,
-              (JsonSerializer<Enum<?>>) (constant, _, _) -> new JsonPrimitive(label(constant)))
+              Enum.class, readWith((json, type, _) -> constant(json.getAsString(), type)))
           .registerTypeHierarchyAdapter(
-              Enum.class,
-              (JsonDeserializer<Enum<?>>) (json, type, _) -> constant(json.getAsString(), type))
+              Record.class,
+              readWith((json, type, _) -> record(json.getAsJsonObject(), (Class<?>) type)))
           .create();
 
   private RecordJson() {}
 
-  /** Returns {@code value} as a JSON tree. */
-  public static JsonElement tree(Object value) {
-    return GSON.toJsonTree(value);
+  private static <T> JsonSerializer<T> writeAs(Function<T, @Nullable Object> simpler) {
+    return (value, _, context) -> context.serialize(simpler.apply(value));
+  }
+
+  /** Gives a lambda its type, because Gson takes any object. */
+  private static JsonDeserializer<?> readWith(JsonDeserializer<?> reader) {
+    return reader;
+  }
+
+  /** Returns a record or a map as a JSON object. */
+  public static JsonObject tree(Object value) {
+    return GSON.toJsonTree(value).getAsJsonObject();
   }
 
   /** Returns the result of a check as text: its status, whether it passed, and its fields. */
   public static String printResult(String status, boolean passed, Object fields) {
-    JsonObject json = new JsonObject();
-    json.addProperty("status", status);
-    json.addProperty("passed", passed);
-    json.asMap().putAll(tree(fields).getAsJsonObject().asMap());
+    JsonObject json = Json.of("status", status, "passed", passed);
+    json.asMap().putAll(tree(fields).asMap());
     return print(json);
   }
 
@@ -103,86 +95,34 @@ public final class RecordJson {
         .orElseThrow(() -> new JsonParseException("the value '" + label + "' is unknown"));
   }
 
-  /** Gson doesn't support {@link Optional}, and reads a missing field as null or 0. */
-  private static final class RecordsAndOptionals implements TypeAdapterFactory {
-    @Override
-    public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> type) {
-      if (type.getRawType().isRecord()) {
-        return new RecordAdapter<>(gson.getDelegateAdapter(this, type), type.getRawType());
-      }
-      if (type.getRawType() == Optional.class) {
-        Type content = ((ParameterizedType) type.getType()).getActualTypeArguments()[0];
-        @SuppressWarnings("unchecked") // T is an Optional
-        TypeAdapter<T> adapter =
-            (TypeAdapter<T>) new OptionalAdapter<>(gson.getAdapter(TypeToken.get(content)));
-        return adapter;
-      }
-      return null;
+  /** Gson doesn't support {@link Optional}, and would read a missing field as null or 0. */
+  private static Object record(JsonObject json, Class<?> type) {
+    List<RecordComponent> components = List.of(type.getRecordComponents());
+    Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+    try {
+      Constructor<?> constructor = type.getDeclaredConstructor(types);
+      constructor.setAccessible(true);
+      return constructor.newInstance(components.stream().map(each -> field(json, each)).toArray());
+    } catch (ReflectiveOperationException refused) {
+      throw new JsonParseException("a field has an invalid value", refused);
     }
   }
 
-  private static final class RecordAdapter<T> extends TypeAdapter<T> {
-    private final TypeAdapter<T> delegate;
-    private final Class<?> type;
-
-    RecordAdapter(TypeAdapter<T> delegate, Class<?> type) {
-      this.delegate = delegate;
-      this.type = type;
+  private static Object field(JsonObject json, RecordComponent component) {
+    SerializedName renamed = component.getAccessor().getAnnotation(SerializedName.class);
+    String name = renamed == null ? component.getName() : renamed.value();
+    if (component.getType() == Optional.class) {
+      Type content = ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0];
+      return Optional.ofNullable(GSON.fromJson(json.get(name), content));
     }
-
-    @Override
-    public void write(JsonWriter out, T value) throws IOException {
-      delegate.write(out, value);
+    Object value = GSON.fromJson(json.get(name), component.getGenericType());
+    if (component.getType() == List.class) {
+      // The copy refuses null as an element.
+      return value == null ? List.of() : List.copyOf((List<?>) value);
     }
-
-    @Override
-    public T read(JsonReader in) {
-      JsonObject json = JsonParser.parseReader(in).getAsJsonObject();
-      for (RecordComponent component : type.getRecordComponents()) {
-        String name = name(component);
-        if (json.has(name) && !json.get(name).isJsonNull()) {
-          continue;
-        }
-        if (component.getType() == Optional.class) {
-          json.add(name, JsonNull.INSTANCE);
-        } else if (component.getType() == List.class) {
-          json.add(name, new JsonArray());
-        } else {
-          throw new JsonParseException("the field '" + name + "' is missing");
-        }
-      }
-      return delegate.fromJsonTree(json);
+    if (value == null) {
+      throw new JsonParseException("the field '" + name + "' is missing");
     }
-
-    private static String name(RecordComponent component) {
-      SerializedName name = component.getAccessor().getAnnotation(SerializedName.class);
-      return name == null ? component.getName() : name.value();
-    }
-  }
-
-  private static final class OptionalAdapter<T> extends TypeAdapter<Optional<T>> {
-    private final TypeAdapter<T> content;
-
-    OptionalAdapter(TypeAdapter<T> content) {
-      this.content = content;
-    }
-
-    @Override
-    public void write(JsonWriter out, Optional<T> value) throws IOException {
-      if (value.isPresent()) {
-        content.write(out, value.get());
-      } else {
-        out.nullValue();
-      }
-    }
-
-    @Override
-    public Optional<T> read(JsonReader in) throws IOException {
-      if (in.peek() == JsonToken.NULL) {
-        in.nextNull();
-        return Optional.empty();
-      }
-      return Optional.of(content.read(in));
-    }
+    return value;
   }
 }

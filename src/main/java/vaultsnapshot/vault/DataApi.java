@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.config.Secret;
-import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.VaultErrorHints;
@@ -31,28 +30,12 @@ import vaultsnapshot.vault.login.VaultToken;
  * paths without {@code /v1/}.
  *
  * <p>Each call has its own time limit, because thousands of them can take hours.
+ *
+ * @param namespace the namespace of all paths; empty for the root namespace
  */
-public final class DataApi {
+public record DataApi(RequestSender sender, URI node, VaultToken token, String namespace) {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
-
-  private final VaultSettings settings;
-  private final RequestSender sender;
-  private final URI node;
-  private final VaultToken token;
-  private final String root;
-
-  /**
-   * @param namespace the namespace of all paths; empty for the root namespace
-   */
-  DataApi(
-      VaultSettings settings, RequestSender sender, URI node, VaultToken token, String namespace) {
-    this.node = node;
-    this.settings = settings;
-    this.sender = sender;
-    this.token = token;
-    this.root = namespace.isEmpty() ? "" : namespace + "/";
-  }
 
   /** Returns the response's {@code data}, or empty if Vault says that the path has none. */
   public Optional<JsonObject> read(String path) throws VaultException, InterruptedException {
@@ -63,7 +46,7 @@ public final class DataApi {
    * Returns whether the server is OpenBao. It begins with version 2, and has no Enterprise edition.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
-    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH, settings.stallTimeout());
+    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
     // The status describes the node, such as 474 for a standby that has missed a heartbeat.
     JsonObject health =
         send(request)
@@ -76,11 +59,8 @@ public final class DataApi {
   /** Returns the names at a path that can be listed. */
   public List<String> list(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, "?list=true"))
-        .map(data -> data.getAsJsonArray("keys").asList())
-        .orElse(List.of())
-        .stream()
-        .map(JsonElement::getAsString)
-        .toList();
+        .map(data -> Json.texts(data, "keys"))
+        .orElse(List.of());
   }
 
   private Optional<JsonObject> read(VaultRequest request)
@@ -89,6 +69,12 @@ public final class DataApi {
     return response.isNotFound()
         ? Optional.empty()
         : Optional.of(requireSuccess(response, request).data(request));
+  }
+
+  /** Writes settings, which aren't secret. */
+  public JsonObject write(String path, JsonObject body)
+      throws VaultException, InterruptedException {
+    return write(path, body, Json.of());
   }
 
   /**
@@ -100,7 +86,9 @@ public final class DataApi {
       throws VaultException, InterruptedException {
     List<Secret> secrets = new ArrayList<>();
     addValues(data, secrets);
-    VaultRequest request = request(VaultOperation.WRITE_SECRET, path, "").withBody(body, secrets);
+    VaultRequest request =
+        request(VaultOperation.WRITE_SECRET, path, "")
+            .withBody(body, secrets.toArray(Secret[]::new));
     VaultResponse response = requireSuccess(send(request), request);
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
   }
@@ -128,14 +116,14 @@ public final class DataApi {
   }
 
   private VaultRequest request(VaultOperation operation, String path, String query) {
+    String root = namespace.isEmpty() ? "" : namespace + "/";
     try {
       // URI.toASCIIString() normalizes letters such as u + \u0308, which makes another path.
       String encoded =
           NON_ASCII
               .matcher(new URI(null, null, "/v1/" + root + path, null).getRawPath())
               .replaceAll(letters -> URLEncoder.encode(letters.group(), StandardCharsets.UTF_8));
-      return VaultRequest.of(operation, encoded + query, settings.stallTimeout())
-          .withToken(token.value());
+      return VaultRequest.of(operation, encoded + query).withToken(token.value());
     } catch (URISyntaxException invalid) {
       throw new IllegalArgumentException(invalid);
     }

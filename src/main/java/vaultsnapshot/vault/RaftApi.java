@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.UnclearChangeException;
@@ -23,7 +22,7 @@ import vaultsnapshot.vault.login.VaultToken;
  * <p>Requests that change the cluster are sent only once. If Vault doesn't respond, check the
  * cluster before you send them again.
  */
-public final class RaftApi {
+public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   /**
    * The end of an archive, which has its checksums. Without it, a server restores nothing. OpenBao
    * does restore an archive that only lacks its last bytes.
@@ -31,18 +30,6 @@ public final class RaftApi {
   public static final int END_BYTES = 8_192;
 
   private static final String MARK_FIELD = "restore";
-
-  private final VaultSettings settings;
-  private final RequestSender sender;
-  private final URI node;
-  private final VaultToken token;
-
-  RaftApi(VaultSettings settings, RequestSender sender, URI node, VaultToken token) {
-    this.settings = settings;
-    this.sender = sender;
-    this.node = node;
-    this.token = token;
-  }
 
   /** Returns all members of the cluster, including those that are down. */
   public List<RaftPeer> peers() throws VaultException, InterruptedException {
@@ -58,10 +45,8 @@ public final class RaftApi {
    * @throws VaultException if the cluster wasn't changed
    */
   public void removePeer(String nodeId) throws IOException, InterruptedException {
-    JsonObject body = new JsonObject();
-    body.addProperty("server_id", nodeId);
-    VaultRequest request = request(VaultOperation.REMOVE_PEER);
-    sender.sendChange(node, request.withBody(body, List.of()));
+    JsonObject body = Json.of("server_id", nodeId);
+    sender.sendChange(node, request(VaultOperation.REMOVE_PEER).withBody(body));
   }
 
   /**
@@ -77,11 +62,7 @@ public final class RaftApi {
    */
   public void restore(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
-    VaultRequest request =
-        VaultRequest.of(
-                force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE,
-                settings.firstByteTimeout())
-            .withToken(token.value());
+    VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     try {
       VaultErrorMapper.requireAccepted(sender.upload(node, request, body), request);
@@ -102,10 +83,7 @@ public final class RaftApi {
    * <p>A restore replaces all data. When {@link #isMarked} returns false, the restore is applied.
    */
   public void mark(String value) throws VaultException, InterruptedException {
-    JsonObject body = new JsonObject();
-    body.addProperty(MARK_FIELD, value);
-    VaultRequest request = request(VaultOperation.MARK);
-    sender.sendChecked(node, request.withBody(body, List.of()));
+    sender.sendChecked(node, request(VaultOperation.MARK).withBody(Json.of(MARK_FIELD, value)));
   }
 
   /** Returns whether the cluster still has the data that {@link #mark} marked. */
@@ -134,6 +112,6 @@ public final class RaftApi {
   }
 
   private VaultRequest request(VaultOperation operation) {
-    return VaultRequest.of(operation, settings.stallTimeout()).withToken(token.value());
+    return VaultRequest.of(operation).withToken(token.value());
   }
 }

@@ -1,7 +1,6 @@
 package vaultsnapshot.vault;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +18,7 @@ public record RaftPeer(String nodeId, String address, boolean leader, boolean vo
     return Json.object(response, "data")
         .flatMap(data -> Json.object(data, "config"))
         .filter(config -> config.get("servers") instanceof JsonArray)
-        .map(config ->
-            config.getAsJsonArray("servers").asList().stream()
-                .filter(JsonElement::isJsonObject)
-                .map(server -> read(server.getAsJsonObject()))
-                .toList());
+        .map(config -> Json.objects(config, "servers").stream().map(RaftPeer::read).toList());
   }
 
   private static RaftPeer read(JsonObject server) {

@@ -20,17 +20,14 @@ import vaultsnapshot.vault.http.VaultRequest;
  * <p>A server that fails halfway can still end the response normally, with status 200
  * (hashicorp/vault#13130). Only the archive's content shows whether it is complete.
  */
-public final class SnapshotDownload implements AutoCloseable {
+public final class SnapshotDownload extends BulkReadInputStream {
   private final OpenResponse response;
-  private final InputStream body;
+  private final InputStream in;
+  private final Duration stallTimeout;
+  private long bytes;
 
-  private SnapshotDownload(OpenResponse response, InputStream body) {
-    this.response = response;
-    this.body = body;
-  }
-
-  /** Returns the download, or throws the error that the response reports. */
-  static SnapshotDownload open(OpenResponse response, VaultRequest request, Duration stallTimeout)
+  /** Throws the error that the response reports, if any. */
+  SnapshotDownload(OpenResponse response, VaultRequest request, Duration stallTimeout)
       throws IOException {
     if (response.status() != 200) {
       throw VaultErrorMapper.explain(response.read(), request);
@@ -38,17 +35,14 @@ public final class SnapshotDownload implements AutoCloseable {
     if (!response.header("Content-Type").orElse("").contains("gzip")) {
       throw VaultOperation.SNAPSHOT.missing(response.address(), "snapshot (application/gzip)");
     }
-    return new SnapshotDownload(response, new Body(response, stallTimeout));
+    this.response = response;
+    this.in = response.body();
+    this.stallTimeout = stallTimeout;
   }
 
   /** Returns the address of the node that sends the snapshot, after redirects. */
   public URI nodeAddress() {
     return response.address();
-  }
-
-  /** Returns the archive's bytes. Closing the stream closes the download. */
-  public InputStream body() {
-    return body;
   }
 
   /** Ends a blocked read. Any thread may call this, also repeatedly. */
@@ -62,48 +56,29 @@ public final class SnapshotDownload implements AutoCloseable {
     response.close();
   }
 
-  /** Reads the response body. Its exceptions contain the number of received bytes. */
-  private static final class Body extends BulkReadInputStream {
-    private final OpenResponse response;
-    private final InputStream in;
-    private final Duration stallTimeout;
-    private long bytes;
-
-    Body(OpenResponse response, Duration stallTimeout) throws IOException {
-      this.in = response.body();
-      this.response = response;
-      this.stallTimeout = stallTimeout;
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    try {
+      int read = in.read(buffer, offset, length);
+      bytes += Math.max(0, read);
+      return read;
+    } catch (SocketTimeoutException stalled) {
+      throw failure(
+          "no data for " + stallTimeout.toSeconds() + " s. Check the load on the node", stalled);
+    } catch (IOException broken) {
+      IOException safe = ConnectionErrorMapper.withoutContent(broken);
+      throw failure(
+          "%s. Check the node's log, and the timeouts of load balancers and firewalls"
+              .formatted(safe.getMessage()),
+          safe);
     }
+  }
 
-    @Override
-    public int read(byte[] buffer, int offset, int length) throws IOException {
-      try {
-        int read = in.read(buffer, offset, length);
-        bytes += Math.max(0, read);
-        return read;
-      } catch (SocketTimeoutException stalled) {
-        throw failure(
-            "no data for " + stallTimeout.toSeconds() + " s. Check the load on the node", stalled);
-      } catch (IOException broken) {
-        IOException safe = ConnectionErrorMapper.withoutContent(broken);
-        throw failure(
-            "%s. Check the node's log, and the timeouts of load balancers and firewalls"
-                .formatted(safe.getMessage()),
-            safe);
-      }
-    }
-
-    private VaultException failure(String why, IOException cause) {
-      return VaultException.broken(
-          "%sthe download stopped after %s bytes: %s"
-              .formatted(VaultOperation.SNAPSHOT.at(response.address()), bytes, why),
-          true,
-          cause);
-    }
-
-    @Override
-    public void close() {
-      response.close();
-    }
+  private VaultException failure(String why, IOException cause) {
+    return VaultException.broken(
+        "%sthe download stopped after %s bytes: %s"
+            .formatted(VaultOperation.SNAPSHOT.at(response.address()), bytes, why),
+        true,
+        cause);
   }
 }

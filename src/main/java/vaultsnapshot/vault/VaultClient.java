@@ -3,9 +3,10 @@ package vaultsnapshot.vault;
 import com.google.gson.JsonObject;
 import java.net.URI;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultSettings;
@@ -33,11 +34,8 @@ import vaultsnapshot.vault.login.VaultToken;
  * from other threads, and {@link #data} returns calls for several threads.
  */
 public final class VaultClient implements AutoCloseable {
-  private final VaultSettings settings;
-  private final Function<Login.Aws, JsonObject> awsSigner;
-  private final TrustedHosts trustedHosts;
-  private final HttpTransport transport;
   private final RequestSender sender;
+  private final Function<Login.Aws, JsonObject> awsSigner;
 
   /** Creates a client that can't log in with {@code aws}. */
   public VaultClient(VaultSettings settings, Instant deadline) {
@@ -51,34 +49,24 @@ public final class VaultClient implements AutoCloseable {
    */
   public VaultClient(
       VaultSettings settings, Function<Login.Aws, JsonObject> awsSigner, Instant deadline) {
-    this(settings, awsSigner, new TrustedHosts(settings), new HttpTransport(settings), deadline);
+    this(
+        new RequestSender(new HttpTransport(settings), new TrustedHosts(settings), deadline),
+        awsSigner);
   }
 
-  private VaultClient(
-      VaultSettings settings,
-      Function<Login.Aws, JsonObject> awsSigner,
-      TrustedHosts trustedHosts,
-      HttpTransport transport,
-      Instant deadline) {
-    this.settings = settings;
+  private VaultClient(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
+    this.sender = sender;
     this.awsSigner = awsSigner;
-    this.trustedHosts = trustedHosts;
-    this.transport = transport;
-    this.sender = new RequestSender(transport, trustedHosts, deadline);
   }
 
   /** Returns the same client with another deadline. Closing either of them closes both. */
   public VaultClient until(Instant deadline) {
-    return new VaultClient(settings, awsSigner, trustedHosts, transport, deadline);
+    return new VaultClient(sender.until(deadline), awsSigner);
   }
 
   /** Returns the configured addresses. */
   public List<URI> addresses() {
-    return settings.addresses();
-  }
-
-  VaultSettings settings() {
-    return settings;
+    return sender.settings().addresses();
   }
 
   RequestSender sender() {
@@ -99,12 +87,10 @@ public final class VaultClient implements AutoCloseable {
 
   /** Finds the active node also among {@code others}, except those with untrusted hosts. */
   public ActiveNode findActiveNode(List<URI> others) throws VaultException, InterruptedException {
-    transport.closeIdleConnections();
-    List<URI> addresses =
-        Stream.concat(settings.addresses().stream(), others.stream().filter(trustedHosts::contains))
-            .distinct()
-            .toList();
-    return new ClusterDiscovery(addresses, trustedHosts, new NodeStatusReader(sender)).find();
+    sender.transport().closeIdleConnections();
+    Set<URI> addresses = new LinkedHashSet<>(addresses());
+    others.stream().filter(this::isTrusted).forEach(addresses::add);
+    return new ClusterDiscovery(List.copyOf(addresses), sender).find();
   }
 
   /**
@@ -126,21 +112,19 @@ public final class VaultClient implements AutoCloseable {
 
   /** Returns whether {@code node} may receive secrets. */
   public boolean isTrusted(URI node) {
-    return trustedHosts.contains(node);
+    return sender.trustedHosts().contains(node);
   }
 
   /** Returns whether the server's program includes the web page at {@code /ui}. */
   public boolean hasWebPage(URI node) throws VaultException, InterruptedException {
-    VaultResponse response =
-        sender.send(
-            node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/", settings.stallTimeout()));
+    VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));
     // Without it, the server answers 200 too, and explains how to get it.
     return response.status() == 200 && !response.body().contains("is not available in this binary");
   }
 
   /** Returns the calls that show and change a single server. */
   public SystemApi system() {
-    return new SystemApi(settings, sender);
+    return new SystemApi(sender);
   }
 
   /**
@@ -150,8 +134,7 @@ public final class VaultClient implements AutoCloseable {
    * @param namespace without a slash at its end; empty for the root namespace
    */
   public DataApi data(Secret token, String namespace) {
-    return new DataApi(
-        settings, sender, addresses().getFirst(), VaultToken.given(token), namespace);
+    return new DataApi(sender, addresses().getFirst(), VaultToken.given(token), namespace);
   }
 
   /**
@@ -163,11 +146,11 @@ public final class VaultClient implements AutoCloseable {
   public VaultSession login(ActiveNode node, Login login)
       throws VaultException, InterruptedException {
     return new VaultSession(
-        this, node, new LoginApi(settings, sender, awsSigner).token(node.address(), login));
+        this, node, new LoginApi(sender, awsSigner).token(node.address(), login));
   }
 
   @Override
   public void close() {
-    transport.close();
+    sender.transport().close();
   }
 }

@@ -1,14 +1,13 @@
 package vaultsnapshot.vault;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.discovery.ActiveNode;
+import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
@@ -19,16 +18,7 @@ import vaultsnapshot.vault.login.TokenStatus;
 import vaultsnapshot.vault.login.VaultToken;
 
 /** The calls of one token to the active node. They end at the deadline of the client. */
-public final class VaultSession {
-  private final VaultClient vault;
-  private final ActiveNode node;
-  private final VaultToken token;
-
-  public VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
-    this.vault = vault;
-    this.node = node;
-    this.token = token;
-  }
+public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
 
   /** Returns the same session with another deadline. */
   public VaultSession until(Instant deadline) {
@@ -40,28 +30,14 @@ public final class VaultSession {
     return new VaultSession(vault, active, token);
   }
 
-  /** Returns the client, for calls without a token. */
-  public VaultClient vault() {
-    return vault;
-  }
-
-  /** Returns the active node. */
-  public ActiveNode node() {
-    return node;
-  }
-
-  public VaultToken token() {
-    return token;
-  }
-
   /** Returns the calls that show and change the Raft cluster. */
   public RaftApi raft() {
-    return new RaftApi(vault.settings(), vault.sender(), node.address(), token);
+    return new RaftApi(vault.sender(), node.address(), token);
   }
 
   /** Like {@link VaultClient#data}, at the active node. */
   public DataApi data(String namespace) {
-    return new DataApi(vault.settings(), vault.sender(), node.address(), token, namespace);
+    return new DataApi(vault.sender(), node.address(), token, namespace);
   }
 
   /** Reads {@code data}. Returns nothing if Vault has none, or doesn't show it to this token. */
@@ -81,18 +57,13 @@ public final class VaultSession {
    * {@code root} or {@code deny}.
    */
   public List<String> capabilities(String path) throws VaultException, InterruptedException {
-    JsonArray paths = new JsonArray();
-    paths.add(path);
-    JsonObject body = new JsonObject();
-    body.add("paths", paths);
-    VaultRequest request = request(VaultOperation.CAPABILITIES).withBody(body, List.of());
-    JsonObject response = vault.sender().sendForJson(node.address(), request);
-    return Optional.ofNullable(response.get(path))
-        .filter(JsonElement::isJsonArray)
-        .map(names -> names.getAsJsonArray().asList())
-        .filter(names -> names.stream().allMatch(JsonPrimitive.class::isInstance))
-        .map(names -> names.stream().map(JsonElement::getAsString).toList())
-        .orElseThrow(() -> VaultOperation.CAPABILITIES.missing(node.address(), "list for " + path));
+    VaultRequest request =
+        request(VaultOperation.CAPABILITIES).withBody(Json.of("paths", List.of(path)));
+    List<String> names = Json.texts(vault.sender().sendForJson(node.address(), request), path);
+    if (names.isEmpty()) {
+      throw VaultOperation.CAPABILITIES.missing(node.address(), "list for " + path);
+    }
+    return names;
   }
 
   /**
@@ -102,15 +73,10 @@ public final class VaultSession {
    * @return the download, which you must close
    */
   public SnapshotDownload download() throws VaultException, InterruptedException {
-    VaultRequest request =
-        VaultRequest.of(VaultOperation.SNAPSHOT, vault.settings().firstByteTimeout())
-            .withToken(token.value());
-    return vault
-        .sender()
-        .send(
-            node.address(),
-            request,
-            response -> SnapshotDownload.open(response, request, vault.settings().stallTimeout()));
+    VaultRequest request = request(VaultOperation.SNAPSHOT);
+    RequestSender sender = vault.sender();
+    Duration stall = sender.settings().timeouts().stall();
+    return sender.send(node.address(), request, open -> new SnapshotDownload(open, request, stall));
   }
 
   /** Reads how long the token will work. This uses up one of its uses if they are limited. */
@@ -185,6 +151,6 @@ public final class VaultSession {
   }
 
   private VaultRequest request(VaultOperation operation) {
-    return VaultRequest.of(operation, vault.settings().stallTimeout()).withToken(token.value());
+    return VaultRequest.of(operation).withToken(token.value());
   }
 }

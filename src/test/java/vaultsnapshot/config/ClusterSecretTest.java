@@ -127,7 +127,7 @@ final class ClusterSecretTest {
         "{'token':'a canary'} | token must be a token without blanks",
         "{'token':'t','passwort':'canary'} | The login method token doesn't use passwort. It uses allowed_hosts, ca_cert",
         "{'token':'t','a.canary':'x'} | The login method token doesn't use (hidden)",
-        "{'token':'canary','VAULT_TOKEN':'canary2'} | token is there twice",
+        "{'token':'canary','VAULT_TOKEN':'canary2'} | VAULT_TOKEN is there twice",
         "{'method':'canary'} | method must be token, approle",
         "{'token':'t','ca_cert':'canary'} | ca_cert contains no certificate",
         "{'client_cert':'canary','client_key':'canary'} | client_key isn't an unencrypted PKCS#8",

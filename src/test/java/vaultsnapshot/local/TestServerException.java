@@ -2,8 +2,6 @@ package vaultsnapshot.local;
 
 /** A test server is not installed, didn't start, or returned an error. */
 public final class TestServerException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public TestServerException(String message) {
     super(message);
   }

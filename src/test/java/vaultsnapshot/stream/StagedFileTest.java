@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,8 +62,8 @@ final class StagedFileTest {
   @Test
   void errorForFullDirectoryShowsNeededSpace() throws Exception {
     AtomicLong free = new AtomicLong(RESERVE_BYTES + 1000);
-    StagedFile.FreeSpace shrinking = () -> free.getAndAdd(-600);
-    try (StagedFile file = StagedFile.createIn(directory, shrinking)) {
+    LongSupplier shrinking = () -> free.getAndAdd(-600);
+    try (StagedFile file = new StagedFile(directory, shrinking)) {
       assertThatThrownBy(() -> stage(file))
           .is(PERMANENT)
           .hasMessage(

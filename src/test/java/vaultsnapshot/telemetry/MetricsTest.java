@@ -16,7 +16,8 @@ final class MetricsTest {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final Metrics metrics =
-      new Metrics(new PrintStream(out, false, StandardCharsets.UTF_8), () -> NOW, "production");
+      new Metrics(
+          Log.to(new PrintStream(out, false, StandardCharsets.UTF_8), () -> NOW), "production");
 
   /** CloudWatch user guide, 'Specification: Embedded metric format'. */
   @Test

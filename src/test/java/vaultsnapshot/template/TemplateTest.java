@@ -29,6 +29,7 @@ import vaultsnapshot.config.Settings;
 import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.errors.Problems;
 import vaultsnapshot.local.InstalledTools;
+import vaultsnapshot.telemetry.Log;
 import vaultsnapshot.telemetry.Metrics;
 
 /** Compares the template with the code. */
@@ -307,7 +308,8 @@ final class TemplateTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Metrics metrics =
         new Metrics(
-            new PrintStream(out, true, StandardCharsets.UTF_8), () -> Instant.EPOCH, "prod");
+            Log.to(new PrintStream(out, true, StandardCharsets.UTF_8), () -> Instant.EPOCH),
+            "prod");
     metrics.writeStored(false, Optional.of(0L));
     metrics.writeAge(0);
     metrics.writeAudit(0, 0);

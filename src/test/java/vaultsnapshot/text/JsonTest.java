@@ -3,6 +3,8 @@ package vaultsnapshot.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,5 +72,14 @@ final class JsonTest {
     assertThat(Json.flag(object, "text")).isEmpty();
     assertThat(Json.object(object, "inner")).isPresent();
     assertThat(Json.object(object, "text")).isEmpty();
+  }
+
+  @Test
+  void builtObjectKeepsNullsAndAllDigits() {
+    String secret = "{\"none\":null,\"long\":1234567890123456789012}";
+    JsonObject built =
+        Json.of(
+            "data", Json.object(secret), "absent", Optional.empty(), "list", List.of("a", 1, true));
+    assertThat(built).hasToString("{\"data\":" + secret + ",\"list\":[\"a\",1,true]}");
   }
 }

@@ -52,7 +52,7 @@ final class SnapshotDownloadTest {
   void snapshotIsReturnedUnchanged() throws IOException, InterruptedException {
     node.answer(SNAPSHOT, archive());
     try (SnapshotDownload download = download()) {
-      assertThat(download.body().readAllBytes()).asString().isEqualTo("snapshot");
+      assertThat(download.readAllBytes()).asString().isEqualTo("snapshot");
     }
     RecordedRequest request = node.requests(SNAPSHOT).getFirst();
     assertThat(request.getMethod()).isEqualTo("GET");
@@ -67,7 +67,7 @@ final class SnapshotDownloadTest {
     ActiveNode found = client.findActiveNode();
     client.client().refreshRaftIndex(found);
     try (SnapshotDownload download = client.download(found, TOKEN)) {
-      assertThat(download.body().readAllBytes()).isNotEmpty();
+      assertThat(download.readAllBytes()).isNotEmpty();
     }
     client.client().refreshRaftIndex(found);
     assertThat(node.requests()).hasSize(6);
@@ -126,7 +126,7 @@ final class SnapshotDownloadTest {
     useTimeouts(Duration.ofMinutes(10), Duration.ofMillis(300));
     node.answer(SNAPSHOT, stalled());
     try (SnapshotDownload download = download()) {
-      assertThatThrownBy(() -> download.body().readAllBytes())
+      assertThatThrownBy(() -> download.readAllBytes())
           .isInstanceOf(IOException.class)
           .hasMessageContainingAll(
               "stopped after 5 bytes: no data for", "Check the load on the node");
@@ -138,7 +138,7 @@ final class SnapshotDownloadTest {
     useTimeouts(Duration.ofSeconds(20), Duration.ofMillis(200));
     node.answer(SNAPSHOT, archive().newBuilder().headersDelay(700, TimeUnit.MILLISECONDS).build());
     try (SnapshotDownload download = download()) {
-      assertThat(download.body().readAllBytes()).asString().isEqualTo("snapshot");
+      assertThat(download.readAllBytes()).asString().isEqualTo("snapshot");
     }
   }
 
@@ -174,7 +174,7 @@ final class SnapshotDownloadTest {
       throws IOException, InterruptedException, TimeoutException {
     node.answer(SNAPSHOT, stalled());
     try (SnapshotDownload download = download()) {
-      InputStream body = download.body();
+      InputStream body = download;
       assertThat(body.readNBytes(5)).hasSize(5);
       CompletableFuture<Integer> blocked = new CompletableFuture<>();
       Thread reader =
@@ -221,7 +221,7 @@ final class SnapshotDownloadTest {
     node.answer(
         SNAPSHOT, archive().newBuilder().onResponseBody(new SocketEffect.CloseSocket()).build());
     try (SnapshotDownload download = download()) {
-      assertThatThrownBy(() -> download.body().readAllBytes())
+      assertThatThrownBy(() -> download.readAllBytes())
           .isInstanceOf(IOException.class)
           .hasMessageContaining("stopped after");
     }

@@ -48,9 +48,8 @@ public final class TestVaultClient implements AutoCloseable {
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        Duration.ofSeconds(10),
-        Duration.ofSeconds(20),
-        Duration.ofSeconds(20));
+        new VaultSettings.Timeouts(
+            Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(20)));
   }
 
   public static VaultSettings withTimeouts(Duration firstByte, Duration stall, URI... addresses) {
@@ -61,9 +60,7 @@ public final class TestVaultClient implements AutoCloseable {
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        Duration.ofSeconds(10),
-        firstByte,
-        stall);
+        new VaultSettings.Timeouts(Duration.ofSeconds(10), firstByte, stall));
   }
 
   /** Returns settings with a public CA, so that the test CA doesn't make every host trusted. */
@@ -104,9 +101,7 @@ public final class TestVaultClient implements AutoCloseable {
         tlsServerName,
         allowedHosts,
         clientCertificate,
-        settings.connectTimeout(),
-        settings.firstByteTimeout(),
-        settings.stallTimeout());
+        settings.timeouts());
   }
 
   private static X509Certificate publicCa() {

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import vaultsnapshot.errors.Problems;
+import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.TrustedHosts;
 import vaultsnapshot.vault.http.VaultErrorHints;
 import vaultsnapshot.vault.http.VaultException;
@@ -31,6 +32,7 @@ import vaultsnapshot.vault.http.VaultOperation;
  */
 public final class ClusterDiscovery {
   private final List<URI> addresses;
+
   private final TrustedHosts trustedHosts;
   private final NodeStatusReader statusReader;
 
@@ -38,11 +40,10 @@ public final class ClusterDiscovery {
   private final Map<URI, VaultException> failures = new LinkedHashMap<>();
 
   /** Creates a search that can run once. */
-  public ClusterDiscovery(
-      List<URI> addresses, TrustedHosts trustedHosts, NodeStatusReader statusReader) {
+  public ClusterDiscovery(List<URI> addresses, RequestSender sender) {
     this.addresses = addresses;
-    this.trustedHosts = trustedHosts;
-    this.statusReader = statusReader;
+    this.trustedHosts = sender.trustedHosts();
+    this.statusReader = new NodeStatusReader(sender);
   }
 
   /**

@@ -12,17 +12,11 @@ import vaultsnapshot.vault.http.VaultRequest;
 import vaultsnapshot.vault.http.VaultResponse;
 
 /** Reads a node's health, seal and leader status. These requests need no token. */
-public final class NodeStatusReader {
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+public record NodeStatusReader(RequestSender sender) {
+  private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(10);
 
   /** Through a load balancer that chooses at random, this finds one of three nodes in 99.9 %. */
   private static final int MAX_CONNECTIONS = 20;
-
-  private final RequestSender sender;
-
-  public NodeStatusReader(RequestSender sender) {
-    this.sender = sender;
-  }
 
   /**
    * Returns the status of a node that belongs to an unsealed Raft cluster.
@@ -49,9 +43,7 @@ public final class NodeStatusReader {
   }
 
   public SealStatus seal(URI address) throws VaultException, InterruptedException {
-    return SealStatus.read(
-            sender.sendForJson(
-                address, VaultRequest.of(VaultOperation.SEAL_STATUS, RESPONSE_TIMEOUT)))
+    return SealStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.SEAL_STATUS)))
         .orElseThrow(() -> VaultOperation.SEAL_STATUS.missing(address, "seal status"));
   }
 
@@ -62,7 +54,7 @@ public final class NodeStatusReader {
    * lead to another node. The last connection stays open, so the next requests reach the same node.
    */
   public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
-    Instant limit = Instant.now().plus(RESPONSE_TIMEOUT);
+    Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
     for (int i = 1; i < MAX_CONNECTIONS && Instant.now().isBefore(limit); i++) {
       try {
         LeaderStatus status = leadership(address);
@@ -72,14 +64,13 @@ public final class NodeStatusReader {
       } catch (VaultException unusable) {
         // The next node may be the leader.
       }
-      sender.connectToOtherNodes();
+      sender.transport().connectToOtherNodes();
     }
     return leadership(address);
   }
 
   public LeaderStatus leadership(URI address) throws VaultException, InterruptedException {
-    return LeaderStatus.read(
-            sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER, RESPONSE_TIMEOUT)))
+    return LeaderStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER)))
         .orElseThrow(() ->
             VaultOperation.LEADER.missing(
                 address, "raft_applied_index (Vault 1.4 or later, OpenBao)"));
@@ -87,35 +78,26 @@ public final class NodeStatusReader {
 
   /** Throws an exception if the node is neither active nor a standby. */
   private void requireUsable(URI address) throws VaultException, InterruptedException {
-    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH, RESPONSE_TIMEOUT);
+    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
     VaultResponse response = sender.send(address, request);
     // Load balancers and quotas send the same status codes, but without this field.
     if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
       VaultErrorMapper.requireSuccess(response, request);
       throw VaultOperation.HEALTH.missing(address, "health status");
     }
-    switch (response.status()) {
-      case 200, 429, 473, 474 -> {
-        // Active, standby, performance standby, and standby without a connection to the active
-        // node.
-      }
-      case 472 ->
-          throw unusableNode(
-              address,
-              "the node is a disaster recovery secondary (472), which has no snapshots. Set VAULT_ADDR to the primary cluster");
-      case 501 ->
-          throw unusableNode(
-              address,
-              "the node isn't initialized (501). Run 'vault operator init', or correct VAULT_ADDR");
-      case 503 -> throw unusableNode(address, "the node is sealed (503). Unseal it");
-      case 530 ->
-          throw unusableNode(
-              address, "the node was removed from its cluster (530). Remove it from VAULT_ADDR");
-      default -> throw VaultErrorMapper.explain(response, request);
+    String problem =
+        switch (response.status()) {
+          // Active, standby, performance standby, and standby that can't reach the active node.
+          case 200, 429, 473, 474 -> "";
+          case 472 ->
+              "is a disaster recovery secondary (472), which has no snapshots. Set VAULT_ADDR to the primary cluster";
+          case 501 -> "isn't initialized (501). Run 'vault operator init', or correct VAULT_ADDR";
+          case 503 -> "is sealed (503). Unseal it";
+          case 530 -> "was removed from its cluster (530). Remove it from VAULT_ADDR";
+          default -> throw VaultErrorMapper.explain(response, request);
+        };
+    if (!problem.isEmpty()) {
+      throw new VaultException(VaultOperation.HEALTH.at(address) + "the node " + problem);
     }
-  }
-
-  private static VaultException unusableNode(URI address, String why) {
-    return new VaultException(VaultOperation.HEALTH.at(address) + why);
   }
 }

@@ -21,6 +21,7 @@ import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.apache.hc.core5.http.NoHttpResponseException;
 import vaultsnapshot.config.VaultAddressParser;
 import vaultsnapshot.config.VaultSettings;
+import vaultsnapshot.errors.Failures;
 
 /** Turns connection errors into exceptions that say what to change. */
 public final class ConnectionErrorMapper {
@@ -35,68 +36,48 @@ public final class ConnectionErrorMapper {
     String prefix =
         request.operation().at(address)
             + proxy.map(uri -> "through the proxy " + uri + ": ").orElse("");
+    if (failure instanceof SSLException tls) {
+      return explain(settings, address, prefix, tls);
+    }
+    String unreachable =
+        switch (failure) {
+          case UnknownHostException _ ->
+              "the name %s can't be resolved. Check its spelling and the DNS settings"
+                  .formatted(VaultAddressParser.host(proxy.orElse(address)));
+          case ConnectTimeoutException _, ConnectException _, NoRouteToHostException _ ->
+              "no connection (%s). ".formatted(failure.getMessage())
+                  + (proxy.isPresent()
+                      ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
+                      : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection");
+          default -> "";
+        };
+    boolean sent = unreachable.isEmpty();
+    IOException safe = withoutContent(failure);
+    String reason = sent ? unanswered(settings, address, request.operation(), safe) : unreachable;
+    return VaultException.broken(prefix + reason, sent, safe);
+  }
+
+  private static String unanswered(
+      VaultSettings settings, URI address, VaultOperation operation, IOException failure) {
+    String closed = "the server closed the connection (%s). ".formatted(failure.getMessage());
+    String late = "no answer within %s s".formatted(operation.timeout(settings).toSeconds());
     return switch (failure) {
-      case UnknownHostException _ ->
-          VaultException.broken(
-              "%sthe name %s can't be resolved. Check its spelling and the DNS settings"
-                  .formatted(prefix, VaultAddressParser.host(proxy.orElse(address))),
-              false,
-              failure);
-      case ConnectTimeoutException _, ConnectException _, NoRouteToHostException _ ->
-          VaultException.broken(
-              "%sno connection (%s). %s"
-                  .formatted(
-                      prefix,
-                      failure.getMessage(),
-                      proxy.isPresent()
-                          ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
-                          : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection"),
-              false,
-              failure);
-      case SSLException tls -> explain(settings, address, prefix, tls);
-      case SocketTimeoutException _ ->
-          VaultException.broken(
-              "%sno answer within %s s%s"
-                  .formatted(
-                      prefix,
-                      request.responseTimeout().toSeconds(),
-                      request.operation() == VaultOperation.SNAPSHOT
-                          ? ". Vault reads its whole database before it answers. Check the load on the node"
-                          : ""),
-              true,
-              failure);
-      case NoHttpResponseException _ ->
-          VaultException.broken(
-              prefix + "the server closed the connection without a response", true, failure);
-      // The server refuses a client certificate after the TLS handshake, and closes the connection.
-      case SocketException _
-          when address.getScheme().equals("https") && !request.operation().transfersSnapshot() ->
-          VaultException.broken(
-              "%sthe server closed the connection (%s). %s"
-                  .formatted(prefix, failure.getMessage(), CLIENT_CERTIFICATE),
-              true,
-              failure);
+      case SocketTimeoutException _ when operation == VaultOperation.SNAPSHOT ->
+          late + ". Vault reads its whole database before it answers. Check the load on the node";
+      case SocketTimeoutException _ -> late;
+      case NoHttpResponseException _ -> "the server closed the connection without a response";
       // A server with TLS closes the connection when it gets a long request without TLS.
       case SocketException _ when address.getScheme().equals("http") ->
-          VaultException.broken(
-              "%sthe server closed the connection (%s). If it uses TLS, set VAULT_ADDR to its https:// address"
-                  .formatted(prefix, failure.getMessage()),
-              true,
-              failure);
-      default -> {
-        IOException safe = withoutContent(failure);
-        yield VaultException.broken(
-            prefix + "the request failed: " + safe.getMessage(), true, safe);
-      }
+          closed + "If it uses TLS, set VAULT_ADDR to its https:// address";
+      // The server refuses a client certificate after the TLS handshake, and closes the connection.
+      case SocketException _ when !operation.transfersSnapshot() -> closed + CLIENT_CERTIFICATE;
+      default -> "the request failed: " + failure.getMessage();
     };
   }
 
   private static VaultException explain(
       VaultSettings settings, URI address, String prefix, SSLException failure) {
-    Throwable rootCause = failure;
-    while (rootCause.getCause() != null) {
-      rootCause = rootCause.getCause();
-    }
+    Throwable rootCause = Failures.chain(failure).getLast();
     String message = String.valueOf(rootCause.getMessage()).replaceFirst("\\.$", "");
     String hint =
         switch (rootCause) {

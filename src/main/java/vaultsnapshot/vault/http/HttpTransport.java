@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.ClientProtocolException;
-import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -60,10 +59,10 @@ public final class HttpTransport implements Closeable {
 
   public HttpTransport(VaultSettings settings) {
     this.settings = settings;
-    this.connectTimeout = timeout(settings.connectTimeout());
+    this.connectTimeout = timeout(settings.timeouts().connect());
     this.connections =
         PoolingHttpClientConnectionManagerBuilder.create()
-            .setDnsResolver(new RotatingResolver(firstIpAddress))
+            .setDnsResolver(new RotatingResolver())
             .setTlsSocketStrategy(TlsSockets.of(settings))
             .setConnPoolPolicy(PoolReusePolicy.LIFO)
             .setMaxConnPerRoute(CONNECTIONS_PER_ADDRESS)
@@ -79,9 +78,7 @@ public final class HttpTransport implements Closeable {
             .setConnectionManager(connections)
             .setRoutePlanner(new ProxyRoutes(settings.proxy(), settings.proxy()))
             .setDefaultCredentialsProvider(ProxyRoutes.credentials(settings.proxy()))
-            .setRequestExecutor(
-                new RequestExecutor(
-                    timeout(settings.stallTimeout()), settings.proxy().credentials().isPresent()))
+            .setRequestExecutor(new RequestExecutor())
             .setUserAgent("vault-snapshot-lambda")
             .disableRedirectHandling()
             .disableAutomaticRetries()
@@ -91,10 +88,6 @@ public final class HttpTransport implements Closeable {
             // Otherwise the client never reuses connections with a client certificate.
             .disableConnectionState()
             .build();
-  }
-
-  VaultSettings settings() {
-    return settings;
   }
 
   /** Creates the HTTP request, which the caller can send and abort. */
@@ -131,7 +124,7 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Like {@link #closeIdleConnections}, but also uses the next IP address of a DNS name. */
-  void connectToOtherNodes() {
+  public void connectToOtherNodes() {
     firstIpAddress.incrementAndGet();
     closeIdleConnections();
   }
@@ -144,7 +137,7 @@ public final class HttpTransport implements Closeable {
 
   private RequestConfig config(VaultRequest request) {
     return RequestConfig.custom()
-        .setResponseTimeout(timeout(request.responseTimeout()))
+        .setResponseTimeout(timeout(request.operation().timeout(settings)))
         .setConnectionRequestTimeout(connectTimeout)
         // Only a proxy may ask for a password.
         .setAuthenticationEnabled(settings.proxy().credentials().isPresent())
@@ -156,17 +149,12 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Changes which of a name's IP addresses is tried first. */
-  private record RotatingResolver(AtomicInteger first) implements DnsResolver {
+  private final class RotatingResolver extends SystemDefaultDnsResolver {
     @Override
     public InetAddress[] resolve(String host) throws UnknownHostException {
-      InetAddress[] addresses = SystemDefaultDnsResolver.INSTANCE.resolve(host);
-      Collections.rotate(Arrays.asList(addresses), -first.get());
+      InetAddress[] addresses = super.resolve(host);
+      Collections.rotate(Arrays.asList(addresses), -firstIpAddress.get());
       return addresses;
-    }
-
-    @Override
-    public String resolveCanonicalHostname(String host) throws UnknownHostException {
-      return SystemDefaultDnsResolver.INSTANCE.resolveCanonicalHostname(host);
     }
   }
 
@@ -175,20 +163,13 @@ public final class HttpTransport implements Closeable {
    * because Vault reads its whole database first. Also reports a proxy's refusal, which the HTTP
    * client would return as Vault's response.
    */
-  private static final class RequestExecutor extends HttpRequestExecutor {
-    private final Timeout timeout;
-    private final boolean hasProxyPassword;
-
-    RequestExecutor(Timeout timeout, boolean hasProxyPassword) {
-      this.timeout = timeout;
-      this.hasProxyPassword = hasProxyPassword;
-    }
+  private final class RequestExecutor extends HttpRequestExecutor {
 
     /** Returns false also if the HTTP client will repeat the request with the proxy's password. */
     private boolean isRefusal(ClassicHttpRequest request, ClassicHttpResponse response) {
       boolean willLogIn =
           response.getCode() == 407
-              && hasProxyPassword
+              && settings.proxy().credentials().isPresent()
               && !request.containsHeader(HttpHeaders.PROXY_AUTHORIZATION);
       return response.getCode() >= 300 && !willLogIn;
     }
@@ -205,7 +186,7 @@ public final class HttpTransport implements Closeable {
       if (request.getMethod().equals("CONNECT") && isRefusal(request, response)) {
         throw new ConnectException("the proxy answered " + response.getCode());
       }
-      connection.setSocketTimeout(timeout);
+      connection.setSocketTimeout(timeout(settings.timeouts().stall()));
       return response;
     }
   }

@@ -10,39 +10,26 @@ import java.util.Set;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
+import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.stream.BoundedCall;
 
 /**
  * Sends requests and follows redirects, but only to trusted hosts.
  *
  * <p>A Vault standby answers 307 with the leader's address if it can't serve a request.
+ *
+ * @param deadline when all requests end
  */
-public final class RequestSender {
+public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, Instant deadline) {
   private static final int MAX_ADDRESSES = 4;
 
-  private final HttpTransport transport;
-  private final TrustedHosts trustedHosts;
-  private final Instant deadline;
-
-  /** Creates a sender whose requests all end at {@code deadline}. */
-  public RequestSender(HttpTransport transport, TrustedHosts trustedHosts, Instant deadline) {
-    this.transport = transport;
-    this.trustedHosts = trustedHosts;
-    this.deadline = deadline;
+  public VaultSettings settings() {
+    return trustedHosts.settings();
   }
 
   /** Returns the same sender with another deadline. */
   public RequestSender until(Instant other) {
     return new RequestSender(transport, trustedHosts, other);
-  }
-
-  public Instant deadline() {
-    return deadline;
-  }
-
-  /** Makes the next requests go to other nodes behind a load balancer or a DNS name. */
-  public void connectToOtherNodes() {
-    transport.connectToOtherNodes();
   }
 
   /** Reads a response on the thread that sent the request. */
@@ -151,23 +138,20 @@ public final class RequestSender {
     } catch (VaultException explained) {
       throw explained;
     } catch (IOException failure) {
-      throw ConnectionErrorMapper.explain(transport.settings(), address, request, failure);
+      throw ConnectionErrorMapper.explain(settings(), address, request, failure);
     }
   }
 
   private static <T> Result<T> read(OpenResponse response, Reader<T> reader) throws IOException {
-    boolean done = false;
+    if (response.status() / 100 == 3) {
+      response.close();
+      return new Result<>(response, Optional.empty());
+    }
     try {
-      if (response.status() / 100 == 3) {
-        return new Result<>(response, Optional.empty());
-      }
-      Result<T> result = new Result<>(response, Optional.of(reader.read(response)));
-      done = true;
-      return result;
-    } finally {
-      if (!done) {
-        response.close();
-      }
+      return new Result<>(response, Optional.of(reader.read(response)));
+    } catch (IOException | RuntimeException failure) {
+      response.close();
+      throw failure;
     }
   }
 

@@ -37,17 +37,12 @@ public final class TlsSockets {
     TlsSocketStrategy checkedByClient =
         new DefaultClientTlsStrategy(
             context, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());
-    TlsSocketStrategy tls =
-        (socket, name, port, attachment, http) ->
-            (name.contains("_") ? checkedByClient : checkedByJvm)
-                .upgrade(socket, name, port, attachment, http);
-    return settings.tlsServerName().map(name -> withServerName(name, tls)).orElse(tls);
-  }
-
-  /** The JVM sends {@code name} as SNI and compares it with the server's certificate. */
-  private static TlsSocketStrategy withServerName(String name, TlsSocketStrategy tls) {
-    return (socket, _, port, attachment, context) ->
-        tls.upgrade(socket, name, port, attachment, context);
+    return (socket, host, port, attachment, http) -> {
+      // The JVM sends this name as SNI and compares it with the server's certificate.
+      String name = settings.tlsServerName().orElse(host);
+      return (name.contains("_") ? checkedByClient : checkedByJvm)
+          .upgrade(socket, name, port, attachment, http);
+    };
   }
 
   private static SSLContext context(

@@ -20,12 +20,7 @@ import vaultsnapshot.config.VaultSettings;
  * allowed_hosts. If ca_cert contains a private root CA, every host is trusted, because the
  * connection succeeds only if this CA certified the host.
  */
-public final class TrustedHosts {
-  private final VaultSettings settings;
-
-  public TrustedHosts(VaultSettings settings) {
-    this.settings = settings;
-  }
+public record TrustedHosts(VaultSettings settings) {
 
   /**
    * Checks the leader's address that a node reports.

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A change of the cluster may or may not have been made, because Vault sent no clear response. */
 public final class UnclearChangeException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * @param hint what the user should check
    */

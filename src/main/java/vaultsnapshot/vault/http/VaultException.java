@@ -9,8 +9,6 @@ import vaultsnapshot.errors.ExplainedException;
  * change.
  */
 public final class VaultException extends ExplainedException {
-  private static final long serialVersionUID = 1L;
-
   private final boolean unanswered;
   private final Duration retryAfter;
 

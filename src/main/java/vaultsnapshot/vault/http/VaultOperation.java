@@ -1,6 +1,8 @@
 package vaultsnapshot.vault.http;
 
 import java.net.URI;
+import java.time.Duration;
+import vaultsnapshot.config.VaultSettings;
 
 /** The requests to Vault, each with its path and the capabilities that the token needs. */
 public enum VaultOperation {
@@ -59,6 +61,18 @@ public enum VaultOperation {
   /** Returns whether the request or its response contains a snapshot. */
   boolean transfersSnapshot() {
     return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
+  }
+
+  /** Returns the maximum wait for the response headers. */
+  Duration timeout(VaultSettings settings) {
+    return switch (this) {
+      // The search for the active node waits for each node.
+      case HEALTH, SEAL_STATUS, LEADER -> Duration.ofSeconds(10);
+      // A joining node waits for the leader's challenge before it responds.
+      case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);
+      default ->
+          transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().stall();
+    };
   }
 
   /** Returns the beginning of an error message: the address and the operation. */

@@ -1,7 +1,6 @@
 package vaultsnapshot.vault.http;
 
 import com.google.gson.JsonObject;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,35 +13,31 @@ import vaultsnapshot.config.Secret;
  *
  * @param path the path including {@code /v1}, percent-encoded
  * @param secrets values in the body that no error message may contain
- * @param responseTimeout maximum wait for the response headers
  */
 public record VaultRequest(
     VaultOperation operation,
     String path,
     Optional<Secret> token,
     Optional<JsonObject> body,
-    List<Secret> secrets,
-    Duration responseTimeout) {
+    List<Secret> secrets) {
   private static final String REDACTED = "(redacted)";
   private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
 
   /** Returns a request without token and body. */
-  public static VaultRequest of(VaultOperation operation, Duration responseTimeout) {
-    return of(operation, operation.path(), responseTimeout);
+  public static VaultRequest of(VaultOperation operation) {
+    return of(operation, operation.path());
   }
 
-  public static VaultRequest of(VaultOperation operation, String path, Duration responseTimeout) {
-    return new VaultRequest(
-        operation, path, Optional.empty(), Optional.empty(), List.of(), responseTimeout);
+  public static VaultRequest of(VaultOperation operation, String path) {
+    return new VaultRequest(operation, path, Optional.empty(), Optional.empty(), List.of());
   }
 
   public VaultRequest withToken(Secret value) {
-    return new VaultRequest(operation, path, Optional.of(value), body, secrets, responseTimeout);
+    return new VaultRequest(operation, path, Optional.of(value), body, secrets);
   }
 
-  public VaultRequest withBody(JsonObject json, List<Secret> bodySecrets) {
-    return new VaultRequest(
-        operation, path, token, Optional.of(json), bodySecrets, responseTimeout);
+  public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
+    return new VaultRequest(operation, path, token, Optional.of(json), List.of(bodySecrets));
   }
 
   /**

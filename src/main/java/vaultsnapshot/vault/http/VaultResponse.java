@@ -1,6 +1,5 @@
 package vaultsnapshot.vault.http;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.net.URI;
 import java.time.Duration;
@@ -53,14 +52,9 @@ public record VaultResponse(URI address, int status, Duration retryAfter, String
    */
   String errors(VaultRequest request) {
     String errors =
-        json()
-            .flatMap(json -> Optional.ofNullable(json.get("errors")))
-            .filter(JsonElement::isJsonArray)
-            .stream()
-            .flatMap(array -> array.getAsJsonArray().asList().stream())
-            .filter(JsonElement::isJsonPrimitive)
+        Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
             // Redact before and after inOneLine, because it can change a secret.
-            .map(error -> request.redact(inOneLine(request.redact(error.getAsString()))))
+            .map(error -> request.redact(inOneLine(request.redact(error))))
             .filter(error -> !error.isEmpty())
             .collect(Collectors.joining("; "));
     if (errors.isEmpty()) {

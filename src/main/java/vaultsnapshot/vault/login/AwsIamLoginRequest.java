@@ -1,6 +1,5 @@
 package vaultsnapshot.vault.login;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +8,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Base64;
-import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -22,6 +20,7 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.text.Json;
+import vaultsnapshot.text.RecordJson;
 
 /**
  * Creates the body of an {@code aws} login: a signed GetCallerIdentity request. Vault sends it to
@@ -44,37 +43,32 @@ public final class AwsIamLoginRequest {
   /** Returns the body for {@code auth/<mount>/login}. Keep it secret: it is enough to log in. */
   static JsonObject body(Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
     SdkHttpRequest request = sign(login, credentials, now);
-    JsonObject headers = new JsonObject();
-    request
-        .headers()
-        .forEach((name, values) -> {
-          JsonArray array = new JsonArray();
-          values.forEach(array::add);
-          headers.add(name, array);
-        });
-    JsonObject body = new JsonObject();
-    login.role().ifPresent(role -> body.addProperty("role", role));
-    body.addProperty("iam_http_request_method", "POST");
-    body.addProperty("iam_request_url", base64(request.getUri().toString()));
-    body.addProperty("iam_request_body", base64(REQUEST_BODY));
-    body.addProperty("iam_request_headers", base64(headers.toString()));
-    return body;
+    return Json.of(
+        "role",
+        login.role(),
+        "iam_http_request_method",
+        "POST",
+        "iam_request_url",
+        base64(request.getUri().toString()),
+        "iam_request_body",
+        base64(REQUEST_BODY),
+        "iam_request_headers",
+        base64(RecordJson.tree(request.headers()).toString()));
   }
 
   /**
    * Returns the parts of {@code body} that no error message may contain. If a signature is wrong,
    * STS returns all signed headers, and Vault repeats them in its error.
    */
-  static List<Secret> secretsIn(JsonObject body) {
+  static Secret[] secretsIn(JsonObject body) {
     String encoded = body.get("iam_request_headers").getAsString();
     String decoded = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     JsonObject headers = Json.object(decoded).orElseThrow();
     Stream<String> values =
         Stream.of("Authorization", "X-Amz-Security-Token")
-            .flatMap(name -> Stream.ofNullable(headers.getAsJsonArray(name)))
-            .map(value -> value.get(0).getAsString())
+            .flatMap(name -> Json.texts(headers, name).stream())
             .flatMap(value -> Stream.of(value, value.replaceFirst(".*Signature=", "")));
-    return Stream.concat(Stream.of(encoded), values).map(Secret::new).toList();
+    return Stream.concat(Stream.of(encoded), values).map(Secret::new).toArray(Secret[]::new);
   }
 
   /** Vault 1.6 or later and OpenBao accept all headers that this signer adds. */

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
-import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.VaultErrorMapper;
@@ -25,20 +24,9 @@ import vaultsnapshot.vault.http.VaultResponse;
  * Logs in to Vault. Each call sends the login once, because five wrong passwords lock a user, and a
  * secret_id may work only once.
  */
-public final class LoginApi {
+public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
   /** Tokens of Vault and OpenBao, also with the ID of a namespace. */
   private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
-
-  private final VaultSettings settings;
-  private final RequestSender sender;
-  private final Function<Login.Aws, JsonObject> awsSigner;
-
-  public LoginApi(
-      VaultSettings settings, RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
-    this.settings = settings;
-    this.sender = sender;
-    this.awsSigner = awsSigner;
-  }
 
   /**
    * Logs in and returns the token. A {@link Login.Token} is only checked.
@@ -94,11 +82,8 @@ public final class LoginApi {
    */
   private void requireUnwrapped(URI address, Secret token)
       throws VaultException, InterruptedException {
-    JsonObject body = new JsonObject();
-    body.addProperty("token", token.value());
-    VaultRequest request =
-        VaultRequest.of(VaultOperation.LOOK_UP_WRAPPING, settings.stallTimeout())
-            .withBody(body, List.of(token));
+    JsonObject body = Json.of("token", token.value());
+    VaultRequest request = VaultRequest.of(VaultOperation.LOOK_UP_WRAPPING).withBody(body, token);
     if (sender.send(address, request).status() == 200) {
       throw new VaultException(
           "The token is a wrapping token, which works only once. Run 'vault unwrap' with it, and store the token that this prints");
@@ -118,7 +103,10 @@ public final class LoginApi {
           throw new IllegalArgumentException("A token from the secret needs no login");
       case Login.AppRole(String mount, String roleId, Optional<Secret> secretId) ->
           new Attempt(
-              request(mount, "", "role_id", Optional.of(roleId), "secret_id", secretId),
+              request(mount, "")
+                  .withBody(
+                      Json.of("role_id", roleId, "secret_id", secretId.map(Secret::value)),
+                      secretId.stream().toArray(Secret[]::new)),
               secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
                   ? "secret_id in the AWS secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
                   : "role_id and secret_id in the AWS secret. The secret_id can be used up, expired, or bound to other IP addresses");
@@ -128,11 +116,11 @@ public final class LoginApi {
           password(mount, user, password);
       case Login.Cert cert ->
           new Attempt(
-              request(cert.mount(), "", "name", cert.role(), "", Optional.empty()),
+              request(cert.mount(), "").withBody(Json.of("name", cert.role())),
               "that the auth method trusts client_cert, and that no load balancer ends TLS before Vault");
       case Login.Jwt(String mount, Optional<String> role, Secret jwt) ->
           new Attempt(
-              request(mount, "", "role", role, "jwt", Optional.of(jwt)),
+              request(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
               "the token's expiry, audience and subject against the role");
       case Login.Aws aws -> {
         JsonObject body = awsSigner.apply(aws);
@@ -155,22 +143,8 @@ public final class LoginApi {
 
   private Attempt password(String mount, String user, Secret password) throws VaultException {
     return new Attempt(
-        request(mount, user, "", Optional.empty(), "password", Optional.of(password)),
+        request(mount, user).withBody(Json.of("password", password.value()), password),
         "username and password in the AWS secret. After five wrong passwords Vault locks the user for some time");
-  }
-
-  private VaultRequest request(
-      String mount,
-      String user,
-      String fieldName,
-      Optional<String> field,
-      String secretFieldName,
-      Optional<Secret> secret)
-      throws VaultException {
-    JsonObject body = new JsonObject();
-    field.ifPresent(value -> body.addProperty(fieldName, value));
-    secret.ifPresent(value -> body.addProperty(secretFieldName, value.value()));
-    return request(mount, user).withBody(body, secret.stream().toList());
   }
 
   private VaultRequest request(String mount, String user) throws VaultException {
@@ -183,7 +157,7 @@ public final class LoginApi {
     String path =
         "/v1/auth/%s/login%s"
             .formatted(encodePath(mount), user.isEmpty() ? "" : "/" + encodeSegment(user));
-    return VaultRequest.of(VaultOperation.LOGIN, path, settings.stallTimeout());
+    return VaultRequest.of(VaultOperation.LOGIN, path);
   }
 
   private static String encodePath(String mount) {

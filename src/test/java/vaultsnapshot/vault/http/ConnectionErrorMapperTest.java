@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.SocketException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
@@ -22,14 +21,14 @@ final class ConnectionErrorMapperTest {
             ConnectionErrorMapper.explain(
                 TestVaultClient.settings(address),
                 address,
-                VaultRequest.of(VaultOperation.JOIN, Duration.ofSeconds(1)),
+                VaultRequest.of(VaultOperation.JOIN),
                 new SocketException("Connection reset")))
         .hasMessageContaining("set VAULT_ADDR to its https:// address");
   }
 
   @Test
   void receivedDataIsNotReported() {
-    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH, Duration.ofSeconds(1));
+    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
     List<IOException> failures =
         List.of(
             new ClientProtocolException("Invalid header: hvs.echoed"),

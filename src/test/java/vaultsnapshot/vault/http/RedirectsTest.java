@@ -41,7 +41,7 @@ final class RedirectsTest {
     standby.answer(SNAPSHOT, RecordedResponses.answer("standby-snapshot-307", leader.address()));
     try (SnapshotDownload download = download(TestVaultClient.settings(standby.address()))) {
       assertThat(download.nodeAddress()).isEqualTo(leader.address());
-      assertThat(download.body().readAllBytes()).asString().isEqualTo("archive");
+      assertThat(download.readAllBytes()).asString().isEqualTo("archive");
     }
     RecordedRequest atLeader = leader.requests(SNAPSHOT).getFirst();
     assertThat(atLeader.getMethod()).isEqualTo("GET");

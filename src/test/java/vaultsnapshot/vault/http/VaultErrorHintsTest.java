@@ -34,8 +34,7 @@ final class VaultErrorHintsTest {
     URI address = URI.create("http://127.0.0.1:8200");
     String body = "Client sent an HTTP request to an HTTPS server.";
     VaultResponse response = new VaultResponse(address, 400, Duration.ZERO, body);
-    assertThat(
-            VaultErrorMapper.explain(response, VaultRequest.of(VaultOperation.JOIN, Duration.ZERO)))
+    assertThat(VaultErrorMapper.explain(response, VaultRequest.of(VaultOperation.JOIN)))
         .hasMessageEndingWith("an HTTPS server'. Use https:// in VAULT_ADDR");
   }
 }

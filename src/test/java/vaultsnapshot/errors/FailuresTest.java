@@ -1,4 +1,4 @@
-package vaultsnapshot.backup;
+package vaultsnapshot.errors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
