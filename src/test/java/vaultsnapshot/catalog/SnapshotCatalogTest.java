@@ -16,7 +16,6 @@ import static vaultsnapshot.s3.FakeBucket.PUT_TAGS;
 import static vaultsnapshot.s3.FakeBucket.UPLOAD_PART;
 import static vaultsnapshot.s3.FakeBucket.error;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -375,7 +374,7 @@ final class SnapshotCatalogTest {
   @Test
   void requestEndsAtItsDeadline() {
     bucket.answering(LIST, noAnswer());
-    assertThatThrownBy(() -> catalog.until(Instant.now().plus(Duration.ofMillis(500))).list())
+    assertThatThrownBy(() -> catalog.until(Instant.now().plusSeconds(3)).list())
         .is(TEMPORARY)
         .hasMessageContaining("the time limit was reached before S3 answered");
   }

@@ -69,7 +69,7 @@ final class InterruptionIT {
     Running running = cli(vault.address()).start("snapshot");
     Waiting.until("an upload is under way", TIMEOUT, () -> uploads() == 1);
     // The command can only abort an upload whose ID it has received.
-    Instant received = Instant.now().plusSeconds(2);
+    Instant received = Instant.now().plusSeconds(5);
     Waiting.until("its ID has arrived", TIMEOUT, () -> Instant.now().isAfter(received));
     Result result = running.interrupt().await();
     assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);

@@ -23,7 +23,7 @@ final class BoundedCallTest {
 
   @Test
   void deadlineEndsCall() {
-    assertThatThrownBy(() -> block(Instant.now().plusMillis(50))).is(PERMANENT);
+    assertThatThrownBy(() -> block(Instant.now().plusSeconds(3))).is(PERMANENT);
 
     assertThat(aborted.getCount()).isZero();
   }

@@ -75,8 +75,7 @@ final class RaftRestoreTest {
   void missingResponseIsUnclear() {
     node.answer(RESTORE, noAnswer());
     VaultSettings shortTimeout =
-        TestVaultClient.withTimeouts(
-            Duration.ofMillis(300), Duration.ofSeconds(50), node.address());
+        TestVaultClient.withTimeouts(Duration.ofSeconds(3), Duration.ofSeconds(50), node.address());
     assertThatThrownBy(() -> restore(shortTimeout, 100_000, false))
         .isInstanceOf(UnclearChangeException.class)
         .hasMessageContainingAll("no answer within", "may have been restored despite the error");

@@ -123,7 +123,7 @@ final class SnapshotDownloadTest {
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void stalledDownloadFailsAfterStallTimeout() throws IOException, InterruptedException {
-    useTimeouts(Duration.ofMinutes(10), Duration.ofMillis(300));
+    useTimeouts(Duration.ofMinutes(10), Duration.ofSeconds(2));
     node.answer(SNAPSHOT, stalled());
     try (SnapshotDownload download = download()) {
       assertThatThrownBy(() -> download.readAllBytes())
@@ -135,8 +135,8 @@ final class SnapshotDownloadTest {
 
   @Test
   void headersMayTakeLongerThanStallTimeout() throws IOException, InterruptedException {
-    useTimeouts(Duration.ofSeconds(20), Duration.ofMillis(200));
-    node.answer(SNAPSHOT, archive().newBuilder().headersDelay(700, TimeUnit.MILLISECONDS).build());
+    useTimeouts(Duration.ofSeconds(20), Duration.ofSeconds(2));
+    node.answer(SNAPSHOT, archive().newBuilder().headersDelay(3, TimeUnit.SECONDS).build());
     try (SnapshotDownload download = download()) {
       assertThat(download.readAllBytes()).asString().isEqualTo("snapshot");
     }
@@ -144,7 +144,7 @@ final class SnapshotDownloadTest {
 
   @Test
   void missingHeadersFailAfterFirstByteTimeout() throws IOException {
-    useTimeouts(Duration.ofMillis(200), Duration.ofSeconds(20));
+    useTimeouts(Duration.ofSeconds(2), Duration.ofSeconds(20));
     node.answer(SNAPSHOT, noAnswer());
     assertThatThrownBy(this::download)
         .is(TEMPORARY)
