@@ -31,6 +31,7 @@ final class ArchitectureTest {
           "contents",
           "archive",
           "stream",
+          "tasks",
           "telemetry",
           "config",
           "errors",

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import vaultsnapshot.audit.AuditReport.Problem;
 import vaultsnapshot.errors.Failures;
+import vaultsnapshot.tasks.Step;
 import vaultsnapshot.telemetry.Log;
 
 /** Collects and logs the problems of an audit, and knows which ones the last audit reported too. */
@@ -45,13 +46,11 @@ final class ProblemList {
   }
 
   /** Runs one check. If the check itself fails, reports that, and the audit continues. */
-  void check(String subject, Check check) throws InterruptedException {
+  void check(String subject, Step check) throws InterruptedException {
     try {
       check.run();
     } catch (IOException | RuntimeException failure) {
-      if (!(failure instanceof IOException)) {
-        log.unexpected("Check of " + subject + " failed unexpectedly", failure);
-      }
+      log.ifBug("Check of " + subject + " failed unexpectedly", failure);
       add(subject, "The audit couldn't check this: " + Failures.message(failure));
     }
   }
@@ -67,11 +66,5 @@ final class ProblemList {
 
   int newCount() {
     return (int) problems.keySet().stream().filter(id -> !known.contains(id)).count();
-  }
-
-  /** A check that adds the problems it finds. */
-  @FunctionalInterface
-  interface Check {
-    void run() throws IOException, InterruptedException;
   }
 }

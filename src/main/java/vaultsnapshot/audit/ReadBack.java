@@ -110,24 +110,19 @@ final class ReadBack {
     try {
       defect = findDefect(candidate.listed().name());
     } catch (IOException | RuntimeException failure) {
-      if (!clock.instant().isBefore(catalog.bucket().deadline())) {
-        if (!keys.isEmpty()) {
-          return Optional.empty();
-        }
+      if (clock.instant().isBefore(catalog.bucket().deadline())) {
+        log.ifBug("Reading a snapshot failed unexpectedly", failure);
+        defect = Optional.of("The audit couldn't read the snapshot: " + Failures.message(failure));
+      } else if (keys.isEmpty()) {
         defect = Optional.of(TOO_SLOW);
       } else {
-        if (!(failure instanceof IOException)) {
-          log.unexpected("Reading a snapshot failed unexpectedly", failure);
-        }
-        defect = Optional.of("The audit couldn't read the snapshot: " + Failures.message(failure));
+        return Optional.empty();
       }
     }
     keys.add(candidate.listed().name().key());
-    slowestMillisPerByte =
-        Math.max(
-            slowestMillisPerByte,
-            (double) Duration.between(start, clock.instant()).toMillis()
-                / Math.max(1, candidate.listed().sizeBytes()));
+    double millis = (double) Duration.between(start, clock.instant()).toMillis();
+    long bytes = Math.max(1, candidate.listed().sizeBytes());
+    slowestMillisPerByte = Math.max(slowestMillisPerByte, millis / bytes);
     AuditedSnapshot before = candidate.audited();
     return Optional.of(
         new AuditedSnapshot(

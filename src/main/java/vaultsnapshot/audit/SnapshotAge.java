@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.text.RecordJson;
 
 /**
@@ -31,9 +32,7 @@ public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) 
 
   /** Returns the age as indented JSON. */
   public String toJson() {
-    JsonObject json = new JsonObject();
-    json.addProperty("status", "measured");
-    json.addProperty("cluster", cluster);
+    JsonObject json = Json.of("status", "measured", "cluster", cluster);
     newest.ifPresent(snapshot -> json.addProperty("newestKey", snapshot.key()));
     json.addProperty("newestAgeSeconds", seconds());
     return RecordJson.print(json);

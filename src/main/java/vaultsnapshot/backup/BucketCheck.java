@@ -4,17 +4,18 @@ import static vaultsnapshot.backup.SetupReport.Result.FAILED;
 import static vaultsnapshot.backup.SetupReport.Result.PASSED;
 import static vaultsnapshot.backup.SetupReport.Result.WARNING;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import vaultsnapshot.catalog.Tier;
 import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.config.StorageSettings;
 import vaultsnapshot.s3.Bucket;
 import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.LifecycleRule;
+import vaultsnapshot.tasks.Task;
 
 /**
  * Compares the bucket's settings with those of the template.
@@ -31,29 +32,25 @@ public record BucketCheck(Bucket bucket) {
 
   private record Finding(SetupReport.Result result, String text) {}
 
-  /** Requests a setting from S3. */
-  @FunctionalInterface
-  private interface Setting<T> {
-    T read() throws BucketException, InterruptedException;
-  }
-
   public List<SetupReport.Check> checks() throws InterruptedException {
     return List.of(
-        check("bucket: versions", bucket::versioned, BucketCheck::checkVersioning),
-        check("bucket: public access", bucket::publicAccessBlocked, BucketCheck::checkPublicAccess),
-        check("bucket: lifecycle", bucket::lifecycle, this::checkLifecycle),
-        check("bucket: policy", bucket::policy, this::checkPolicy));
+        check("bucket: versions", () -> checkVersioning(bucket.versioned())),
+        check("bucket: public access", () -> checkPublicAccess(bucket.publicAccessBlocked())),
+        check("bucket: lifecycle", () -> checkLifecycle(bucket.lifecycle())),
+        check("bucket: policy", () -> checkPolicy(bucket.policy())));
   }
 
-  private static <T> SetupReport.Check check(
-      String name, Setting<T> setting, Function<T, Finding> check) throws InterruptedException {
+  private static SetupReport.Check check(String name, Task<Finding> check)
+      throws InterruptedException {
     try {
-      Finding finding = check.apply(setting.read());
+      Finding finding = check.run();
       return new SetupReport.Check(name, finding.result(), finding.text());
-    } catch (BucketException failure) {
+    } catch (IOException failure) {
+      boolean harmless =
+          failure instanceof BucketException s3 && (s3.canRetry() || s3.isUnsupported());
       return new SetupReport.Check(
           name,
-          failure.canRetry() || failure.isUnsupported() ? WARNING : FAILED,
+          harmless ? WARNING : FAILED,
           "The setting couldn't be read: " + failure.getMessage());
     }
   }

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.telemetry.Log;
 import vaultsnapshot.vault.http.VaultException;
 

@@ -12,6 +12,8 @@ import java.util.Optional;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.config.BackupRequest;
+import vaultsnapshot.tasks.Task;
+import vaultsnapshot.telemetry.Log;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
@@ -23,13 +25,14 @@ final class Run {
   private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
 
   private final RunDependencies dependencies;
+  private final Log log;
   private final BackupRequest request;
   private final Instant deadline;
   private final Instant cleanUpDeadline;
   private final Map<String, Duration> durations = new LinkedHashMap<>();
   private SnapshotName name;
   private Result result = Result.NOTHING;
-  private int attempts;
+  private final Retries transferAttempts;
   private Optional<Boolean> tokenRevoked = Optional.empty();
 
   /** The running stage, or the one that failed. */
@@ -68,10 +71,12 @@ final class Run {
       Instant deadline,
       Instant cleanUpDeadline) {
     this.dependencies = dependencies;
+    this.log = dependencies.log();
     this.request = request;
     this.deadline = deadline;
     this.cleanUpDeadline = cleanUpDeadline;
     this.name = name(request.scheduledAt());
+    this.transferAttempts = retries(Retries.FOR_SNAPSHOTS);
   }
 
   private SnapshotName name(Instant time) {
@@ -123,12 +128,13 @@ final class Run {
     result = newResult;
   }
 
-  void recordAttempts(int count) {
-    attempts = count;
+  /** Repeats the transfer or a part of it. The parts share the run's attempts in the receipt. */
+  <T> T attempt(Task<T> transfer) throws IOException, InterruptedException {
+    return transferAttempts.run(transfer);
   }
 
   int attempts() {
-    return attempts;
+    return transferAttempts.attempts();
   }
 
   /** Revokes or renews the session's token, and warns if that fails. */
@@ -138,18 +144,14 @@ final class Run {
       case RevocationResult.NotNeeded _ -> tokenRevoked = Optional.empty();
       case RevocationResult.Failed failed -> {
         tokenRevoked = Optional.of(false);
-        dependencies
-            .log()
-            .warn(
-                "The token couldn't be revoked and stays valid until its lease ends",
-                field("reason", failed.reason()));
+        log.warn(
+            "The token couldn't be revoked and stays valid until its lease ends",
+            field("reason", failed.reason()));
       }
       case RevocationResult.NotRenewed notRenewed ->
-          dependencies
-              .log()
-              .warn(
-                  "The token in the AWS secret couldn't be renewed. Backups stop when it expires",
-                  field("reason", notRenewed.reason()));
+          log.warn(
+              "The token in the AWS secret couldn't be renewed. Backups stop when it expires",
+              field("reason", notRenewed.reason()));
     }
   }
 
@@ -183,16 +185,12 @@ final class Run {
     stage = outer.orElse(newStage);
     Duration duration = Duration.between(start, now());
     durations.merge(newStage, duration, Duration::plus);
-    dependencies
-        .log()
-        .info(
-            "Stage completed", field("stage", newStage), field("durationMs", duration.toMillis()));
+    log.info("Stage completed", field("stage", newStage), field("durationMs", duration.toMillis()));
     return value;
   }
 
-  Retries retries(List<Duration> pauses) {
-    return new Retries(
-        pauses, dependencies.clock(), dependencies.pause(), dependencies.log(), deadline);
+  private Retries retries(List<Duration> pauses) {
+    return new Retries(pauses, dependencies.clock(), dependencies.pause(), log, deadline);
   }
 
   /**
@@ -234,6 +232,6 @@ final class Run {
   }
 
   private String describeResult() {
-    return attempts > 1 ? result.message + " Attempts: " + attempts + "." : result.message;
+    return result.message + (attempts() > 1 ? " Attempts: " + attempts() + "." : "");
   }
 }

@@ -23,6 +23,7 @@ import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.errors.Failures;
 import vaultsnapshot.s3.Bucket;
 import vaultsnapshot.s3.BucketException;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.discovery.ActiveNode;
@@ -65,9 +66,8 @@ public final class SetupCheck {
     // S3 answers a lookup with 404 if the object or the bucket is missing. Listing shows which.
     if (listing.isPresent()) {
       checkBucket(run.catalog(), newest);
-    } else {
-      skip("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
     }
+    markUntried("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
     if (dependencies.settings().staging() == StagingMode.TMP) {
       check("/tmp", () -> requireFreeSpace(newest), usable -> usable + " bytes are free.");
     }
@@ -87,20 +87,19 @@ public final class SetupCheck {
             () -> dependencies.secrets().read(run.deadline()),
             found ->
                 "The AWS secret is valid. Its login method is " + found.login().method() + ".");
-    if (secret.isEmpty()) {
-      skip("active node", "login", "snapshot capability", "revocation");
-      return;
+    if (secret.isPresent()) {
+      try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
+        checkVault(run, vault, secret.get());
+      }
     }
-    try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
-      checkVault(run, vault, secret.get());
-    }
+    markUntried("active node", "login", "snapshot capability", "revocation");
   }
 
   private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
       throws InterruptedException {
     Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
     if (node.isEmpty()) {
-      skip("login", "snapshot capability", "revocation");
+
       return;
     }
     Optional<VaultSession> session =
@@ -109,12 +108,12 @@ public final class SetupCheck {
             () -> vault.login(node.get(), secret.login()),
             open -> describe(open.token().kind()));
     if (session.isEmpty() || isLimited(session.get())) {
-      skip("snapshot capability", "revocation");
+
       return;
     }
     if (session.get().token().kind() == VaultToken.Kind.LIMITED) {
       add("token", WARNING, LIMITED_LOGIN);
-      skip("snapshot capability");
+      markUntried("snapshot capability");
     } else {
       check(
           "snapshot capability",
@@ -158,9 +157,8 @@ public final class SetupCheck {
     if (check("bucket: look up", catalog::testLookup, _ -> "s3:GetObject is granted.")
         .isPresent()) {
       check("bucket: folder", () -> requireOwnFolder(catalog), finding -> finding);
-    } else {
-      skip("bucket: folder");
     }
+    markUntried("bucket: folder");
     check(
             "bucket: write",
             catalog::testUpload,
@@ -290,17 +288,18 @@ public final class SetupCheck {
       add(name, PASSED, describe.apply(result));
       return Optional.of(result);
     } catch (IOException | RuntimeException failure) {
-      if (!(failure instanceof IOException)) {
-        dependencies.log().unexpected("Check '" + name + "' failed unexpectedly", failure);
-      }
+      dependencies.log().ifBug("Check '" + name + "' failed unexpectedly", failure);
       add(name, FAILED, Failures.message(failure));
       return Optional.empty();
     }
   }
 
-  private void skip(String... names) {
+  /** Adds those of these checks that have no result yet. */
+  private void markUntried(String... names) {
     for (String name : names) {
-      add(name, NOT_TRIED, "Not checked, because an earlier check failed.");
+      if (checks.stream().noneMatch(check -> check.name().equals(name))) {
+        add(name, NOT_TRIED, "Not checked, because an earlier check failed.");
+      }
     }
   }
 

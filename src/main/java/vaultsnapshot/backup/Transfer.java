@@ -1,22 +1,23 @@
 package vaultsnapshot.backup;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.catalog.ObjectMetadata;
 import vaultsnapshot.config.Login;
+import vaultsnapshot.config.RetentionDays;
 import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.SnapshotUpload;
 import vaultsnapshot.s3.UnclearCommitException;
-import vaultsnapshot.stream.BoundedCall;
 import vaultsnapshot.stream.CopyingInputStream;
 import vaultsnapshot.stream.ProgressInputStream;
 import vaultsnapshot.stream.StagedFile;
+import vaultsnapshot.tasks.BoundedCall;
 import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.VaultSession;
@@ -35,7 +36,6 @@ final class Transfer {
   private final VaultClient vault;
   private final Login login;
   private final Optional<BucketObject> previous;
-  private final Retries retries;
 
   /** All attempts use the same login, because a secret_id may be valid for one login only. */
   private Optional<VaultSession> session = Optional.empty();
@@ -50,18 +50,17 @@ final class Transfer {
     this.vault = vault;
     this.login = login;
     this.previous = previous;
-    this.retries = run.retries(Retries.FOR_SNAPSHOTS);
   }
 
   /** Tries until the snapshot is stored. Revokes the token even if all attempts fail. */
   CommittedSnapshot run() throws IOException, InterruptedException {
     try {
       return switch (run.dependencies().settings().staging()) {
-        case STREAM -> retries.run(this::stream);
+        case STREAM -> run.attempt(this::stream);
         case TMP -> transferThroughFile();
       };
     } finally {
-      run.recordAttempts(retries.attempts());
+
       endSession();
     }
   }
@@ -69,7 +68,7 @@ final class Transfer {
   /** Verifies and uploads the snapshot while it is being downloaded. */
   private CommittedSnapshot stream() throws IOException, InterruptedException {
     try (Download download = startDownload();
-        SnapshotUpload upload = startUpload(download.node(), download.takenAt())) {
+        SnapshotUpload upload = startUpload(download)) {
       VerifiedSnapshot snapshot =
           runStage(
               "transfer",
@@ -87,28 +86,20 @@ final class Transfer {
 
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
-    try (StagedSnapshot staged = retries.run(this::downloadToFile)) {
+    try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
+      StagedSnapshot staged = run.attempt(() -> downloadTo(file));
       run.time(
           "revoke",
           () -> {
             endSession();
             return staged;
           });
-      return retries.run(() -> uploadFile(staged));
-    }
-  }
-
-  private StagedSnapshot downloadToFile() throws IOException, InterruptedException {
-    StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory());
-    try {
-      return downloadTo(file);
-    } catch (IOException | InterruptedException | RuntimeException failure) {
-      file.close();
-      throw failure;
+      return run.attempt(() -> uploadFile(staged));
     }
   }
 
   private StagedSnapshot downloadTo(StagedFile file) throws IOException, InterruptedException {
+    file.clear();
     Download download = startDownload();
     try (download) {
       runStage("download", () -> read(download).transferTo(file), download.body()::abort);
@@ -117,13 +108,13 @@ final class Transfer {
     VerifiedSnapshot snapshot =
         runStage("verify", () -> ArchiveVerifier.verify(file.open()), () -> {});
     requireFresh(snapshot, download.node());
-    return new StagedSnapshot(file, snapshot, download.node(), download.takenAt());
+    return new StagedSnapshot(file, snapshot, download);
   }
 
   private CommittedSnapshot uploadFile(StagedSnapshot staged)
       throws IOException, InterruptedException {
     Optional<Long> sizeBytes = Optional.of(staged.content().sizeBytes());
-    try (SnapshotUpload upload = startUpload(staged.node(), staged.takenAt())) {
+    try (SnapshotUpload upload = startUpload(staged.download())) {
       runStage(
           "upload",
           () -> {
@@ -168,18 +159,11 @@ final class Transfer {
     }
   }
 
-  private SnapshotUpload startUpload(ActiveNode node, Instant takenAt)
-      throws IOException, InterruptedException {
-    return run.catalog()
-        .startUpload(
-            run.name(),
-            ObjectMetadata.of(
-                run.requestId(),
-                node,
-                takenAt,
-                previous,
-                run.catalog().bucket().settings().retentionDays()),
-            run.dependencies().buffers());
+  private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
+    Optional<RetentionDays> days = run.catalog().bucket().settings().retentionDays();
+    Map<String, String> metadata =
+        ObjectMetadata.of(run.requestId(), download.node(), download.takenAt(), previous, days);
+    return run.catalog().startUpload(run.name(), metadata, run.dependencies().buffers());
   }
 
   /** S3 compares the uploaded bytes with the size and checksum of the verified ones. */
@@ -233,13 +217,6 @@ final class Transfer {
     }
   }
 
-  /** A verified snapshot in a temporary file. Closing it deletes the file. */
-  private record StagedSnapshot(
-      StagedFile file, VerifiedSnapshot content, ActiveNode node, Instant takenAt)
-      implements Closeable {
-    @Override
-    public void close() throws IOException {
-      file.close();
-    }
-  }
+  /** A verified snapshot in a temporary file. */
+  private record StagedSnapshot(StagedFile file, VerifiedSnapshot content, Download download) {}
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.catalog.Retention.Stay;
 import vaultsnapshot.config.RetentionDays;
-import vaultsnapshot.s3.BucketException;
+import vaultsnapshot.tasks.Task;
 
 /**
  * The snapshots whose days are over. Most of them have a tag that lets S3 delete them at the next
@@ -70,14 +70,9 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
 
   private boolean isAfterClusterChange(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
-    try {
-      return catalog.find(snapshot.name()).filter(ObjectMetadata::afterChange).isPresent();
-    } catch (BucketException unreadable) {
-      if (unreadable.canRetry()) {
-        throw unreadable;
-      }
-      // For example, its KMS key is disabled. So nobody knows its cluster.
-      return true;
-    }
+    // The cluster is unknown if S3 refuses, for example because the KMS key is disabled.
+    return Task.unlessRefused(() -> catalog.find(snapshot.name()))
+        .map(stored -> stored.filter(ObjectMetadata::afterChange).isPresent())
+        .orElse(true);
   }
 }

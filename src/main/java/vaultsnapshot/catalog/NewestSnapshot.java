@@ -3,10 +3,10 @@ package vaultsnapshot.catalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import vaultsnapshot.s3.BucketObject;
 
@@ -40,8 +40,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
             .toList();
     Optional<SnapshotName> newest = Optional.empty();
     Instant newestTime = Instant.MIN;
-    Set<String> clusterIds = new HashSet<>();
-    StringBuilder newestOfEach = new StringBuilder();
+    Map<String, String> newestByCluster = new LinkedHashMap<>();
     for (SnapshotName name : candidates) {
       Optional<BucketObject> stored = catalog.find(name);
       if (stored.isEmpty()) {
@@ -56,19 +55,13 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
         newest = Optional.of(name);
         newestTime = takenAt;
       }
-      Optional<String> clusterId = stored.flatMap(BucketObject::clusterId);
-      if (clusterId.isPresent() && clusterIds.add(clusterId.get())) {
-        newestOfEach
-            .append("\n  ")
-            .append(name.key())
-            .append(" from ")
-            .append(ObjectMetadata.describeCluster(stored.get()));
-      }
+      String line = "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(stored.get());
+      stored.get().clusterId().ifPresent(id -> newestByCluster.putIfAbsent(id, line));
     }
-    if (clusterIds.size() > 1) {
+    if (newestByCluster.size() > 1) {
       notes.accept(
           "There are snapshots from %s clusters, for example after a rebuild. This command uses the newest one. To use another, type its name. The newest of each cluster:%s"
-              .formatted(clusterIds.size(), newestOfEach));
+              .formatted(newestByCluster.size(), String.join("", newestByCluster.values())));
     }
     return newest;
   }

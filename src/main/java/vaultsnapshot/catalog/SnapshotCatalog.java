@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.archive.VerifiedSnapshot;
@@ -22,8 +22,8 @@ import vaultsnapshot.s3.BucketObject;
 import vaultsnapshot.s3.PartBuffers;
 import vaultsnapshot.s3.ResumingObjectReader;
 import vaultsnapshot.s3.SnapshotUpload;
-import vaultsnapshot.stream.BoundedCall;
 import vaultsnapshot.stream.ProgressInputStream;
+import vaultsnapshot.tasks.BoundedCall;
 
 /**
  * Finds, uploads, reads and tags one cluster's snapshots in the bucket. Each method fails if it
@@ -33,8 +33,7 @@ public record SnapshotCatalog(Bucket bucket) {
   private static final String AUDIT_FOLDER = "audit/";
 
   /** Vault's own audit logs can be in the same folder. */
-  private static final Pattern AUDIT_RECORD =
-      Pattern.compile(AUDIT_FOLDER + "\\d{8}T\\d{6}Z-\\d{3}\\.json");
+  private static final String AUDIT_RECORD = AUDIT_FOLDER + "\\d{8}T\\d{6}Z-\\d{3}\\.json";
 
   private static final Comparator<ListedSnapshot> NEWEST_FIRST =
       Comparator.comparing(ListedSnapshot::name, SnapshotName.OLDEST_FIRST).reversed();
@@ -72,41 +71,28 @@ public record SnapshotCatalog(Bucket bucket) {
   /** Returns all objects that the functions know. */
   public SnapshotListing listFolder() throws BucketException, InterruptedException {
     List<S3Object> objects = bucket.list();
-    Set<SnapshotName> receipts =
-        objects.stream()
-            .flatMap(object ->
-                SnapshotName.parseReceipt(bucket.settings().cluster(), object.key()).stream())
-            .collect(Collectors.toSet());
-    List<ListedSnapshot> all = snapshots(objects, receipts);
-    Map<Boolean, List<ListedSnapshot>> snapshots =
-        all.stream().collect(Collectors.partitioningBy(ListedSnapshot::isMisdated));
-    Set<SnapshotName> withoutSnapshot = new TreeSet<>(SnapshotName.OLDEST_FIRST);
-    withoutSnapshot.addAll(receipts);
-    all.forEach(listed -> withoutSnapshot.remove(listed.name()));
+    String cluster = bucket.settings().cluster();
+    Set<SnapshotName> receipts = new TreeSet<>(SnapshotName.OLDEST_FIRST);
+    objects.forEach(
+        each -> SnapshotName.parseReceipt(cluster, each.key()).ifPresent(receipts::add));
+    List<ListedSnapshot> all = new ArrayList<>();
+    for (S3Object object : objects) {
+      Optional<SnapshotName> name = SnapshotName.parse(cluster, object.key());
+      if (name.isPresent()) {
+        boolean hasReceipt = receipts.remove(name.get());
+        String storage = Objects.requireNonNullElse(object.storageClassAsString(), "STANDARD");
+        all.add(
+            new ListedSnapshot(
+                name.get(), object.lastModified(), object.size(), storage, hasReceipt));
+      }
+    }
+    all.sort(NEWEST_FIRST);
+    Pattern auditRecord = Pattern.compile(Pattern.quote(keyPrefix()) + AUDIT_RECORD);
     return new SnapshotListing(
-        snapshots.getOrDefault(false, List.of()),
-        snapshots.getOrDefault(true, List.of()),
-        List.copyOf(withoutSnapshot),
-        objects.stream()
-            .map(S3Object::key)
-            .filter(key -> key.startsWith(keyPrefix()))
-            .filter(key -> AUDIT_RECORD.matcher(key.substring(keyPrefix().length())).matches())
-            .toList());
-  }
-
-  private List<ListedSnapshot> snapshots(List<S3Object> objects, Set<SnapshotName> receipts) {
-    return objects.stream()
-        .flatMap(object ->
-            SnapshotName.parse(bucket.settings().cluster(), object.key()).stream()
-                .map(name ->
-                    new ListedSnapshot(
-                        name,
-                        object.lastModified(),
-                        object.size(),
-                        Optional.ofNullable(object.storageClassAsString()).orElse("STANDARD"),
-                        receipts.contains(name))))
-        .sorted(NEWEST_FIRST)
-        .toList();
+        all.stream().filter(listed -> !listed.isMisdated()).toList(),
+        all.stream().filter(ListedSnapshot::isMisdated).toList(),
+        List.copyOf(receipts),
+        objects.stream().map(S3Object::key).filter(auditRecord.asMatchPredicate()).toList());
   }
 
   /** Returns those of {@code all} whose data is at least this new. */

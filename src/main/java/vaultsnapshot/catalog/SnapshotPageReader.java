@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.catalog.Retention.Stay;
 import vaultsnapshot.config.RetentionDays;
-import vaultsnapshot.s3.BucketException;
 import vaultsnapshot.s3.BucketObject;
+import vaultsnapshot.tasks.Task;
 
 /** Lists snapshots page by page, with data from their receipts, metadata and tags. */
 public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
@@ -66,7 +66,9 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
       return Optional.empty();
     }
     BucketObject stored = found.get();
-    Optional<String> tag = tag(listed.name());
+    // Some stores have no tags, and read-only credentials often may not read them.
+    Optional<String> tag =
+        Task.unlessRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
     Instant end = Instant.MAX;
     if (due.isPresent()) {
       end =
@@ -94,17 +96,5 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
                 .or(() -> ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)),
             stored.clusterId(),
             problems.stream().findFirst()));
-  }
-
-  /** Some stores have no tags, and read-only credentials often may not read them. */
-  private Optional<String> tag(SnapshotName name) throws BucketException, InterruptedException {
-    try {
-      return catalog.retention(name);
-    } catch (BucketException failure) {
-      if (failure.canRetry()) {
-        throw failure;
-      }
-      return Optional.of("?");
-    }
   }
 }

@@ -29,7 +29,11 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
     if (version.isReadable()) {
-      content = read(version, problems);
+      try {
+        content = Optional.of(catalog.verify(version, onBytes));
+      } catch (DamagedArchiveException damaged) {
+        problems.add(damaged.getMessage());
+      }
     } else {
       problems.add(unreadableReason(version));
     }
@@ -39,16 +43,6 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
     });
     return new Finding(version.key(), version.sizeBytes(), content, problems);
-  }
-
-  private Optional<VerifiedSnapshot> read(BucketObject version, List<String> problems)
-      throws IOException, InterruptedException {
-    try {
-      return Optional.of(catalog.verify(version, onBytes));
-    } catch (DamagedArchiveException damaged) {
-      problems.add(String.valueOf(damaged.getMessage()));
-      return Optional.empty();
-    }
   }
 
   private static String unreadableReason(BucketObject version) {

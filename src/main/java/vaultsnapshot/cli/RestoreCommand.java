@@ -2,6 +2,7 @@ package vaultsnapshot.cli;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -29,6 +30,7 @@ import vaultsnapshot.selection.SnapshotSelector;
 import vaultsnapshot.selection.SnapshotUnsealer;
 import vaultsnapshot.selection.TemporarySnapshot;
 import vaultsnapshot.stream.StagedFile;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.terminal.ProgressLine;
@@ -100,7 +102,7 @@ final class RestoreCommand implements Callable<Integer> {
       if (plan.needsRewriting() || canRewriteWithKms(plan) || isCopy(snapshot, plan)) {
         restoreRewritten(cluster, snapshot, plan);
       } else {
-        Restore.Upload upload =
+        Task<InputStream> upload =
             () ->
                 new ProgressLine(context)
                     .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());

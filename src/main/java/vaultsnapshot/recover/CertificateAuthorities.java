@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.Namespace;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
 
@@ -113,7 +114,7 @@ final class CertificateAuthorities implements Items {
   }
 
   @Override
-  public void read(Receiver receiver) throws IOException, InterruptedException {
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     Map<String, JsonObject> keys = entries("config/key/");
     Set<String> pending = new HashSet<>(keys.keySet());
     for (Map.Entry<String, JsonObject> issuer : entries("config/issuer/").entrySet()) {

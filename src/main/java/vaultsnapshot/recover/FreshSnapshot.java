@@ -7,9 +7,9 @@ import java.time.Instant;
 import vaultsnapshot.archive.ArchiveVerifier;
 import vaultsnapshot.archive.VerifiedSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
-import vaultsnapshot.stream.BoundedCall;
 import vaultsnapshot.stream.CopyingInputStream;
 import vaultsnapshot.stream.StagedFile;
+import vaultsnapshot.tasks.BoundedCall;
 import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.VaultSession;
 

@@ -3,6 +3,7 @@ package vaultsnapshot.recover;
 import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.contents.Content;
+import vaultsnapshot.tasks.Receiver;
 
 /**
  * A secret, key, CA, policy or setting of a snapshot. Both functions get its path in the live
@@ -13,18 +14,14 @@ import vaultsnapshot.contents.Content;
  * @param write writes it to the live cluster
  * @param warnings what to know before it is written to an engine that doesn't exist yet
  */
-record Item(String path, Comparison comparison, Write write, Content<List<String>> warnings) {
-  Item(String path, Comparison comparison, Write write) {
+record Item(
+    String path, Comparison comparison, Receiver<String> write, Content<List<String>> warnings) {
+  Item(String path, Comparison comparison, Receiver<String> write) {
     this(path, comparison, write, List::of);
   }
 
   @FunctionalInterface
   interface Comparison {
     Difference compare(String target) throws IOException, InterruptedException;
-  }
-
-  @FunctionalInterface
-  interface Write {
-    void write(String target) throws IOException, InterruptedException;
   }
 }

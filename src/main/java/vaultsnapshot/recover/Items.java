@@ -4,20 +4,16 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
+import vaultsnapshot.tasks.Receiver;
 
 /**
  * All items of one kind in an engine of a snapshot, such as its secrets. There can be too many to
  * keep them in memory. {@code RecoveryRequest.itemReader} lists the kinds.
  */
 interface Items {
-  /** Receives items, one at a time. */
-  @FunctionalInterface
-  interface Receiver {
-    void accept(Item item) throws IOException, InterruptedException;
-  }
 
   /** Reads them from the snapshot. */
-  void read(Receiver receiver) throws IOException, InterruptedException;
+  void read(Receiver<Item> receiver) throws IOException, InterruptedException;
 
   /** Returns whether an item can need earlier ones, so that they are written one at a time. */
   default boolean areOrdered() {

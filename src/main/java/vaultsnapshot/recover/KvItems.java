@@ -10,9 +10,11 @@ import vaultsnapshot.contents.Content;
 import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.tasks.Receiver;
+import vaultsnapshot.tasks.Task;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
-import vaultsnapshot.vault.http.VaultException;
 
 /**
  * A KV secret, or those of a folder.
@@ -50,27 +52,18 @@ record KvItems(
           "--to contains a part of the API's path. Type %s."
               .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
     }
-    JsonObject config = engine.exists() ? readConfig(api, engine) : engineSettings;
+    JsonObject config = engine.exists() ? Json.of() : engineSettings;
+    if (engine.exists() && engine.isVersioned()) {
+      config =
+          Task.unlessRefused(() -> api.read(engine.path() + "config").orElse(Json.of()))
+              .orElse(config);
+    }
     return new KvItems(
         api, secrets, selection.path(), version, engineSettings, engine, config, new TreeSet<>());
   }
 
-  private static JsonObject readConfig(DataApi api, LiveEngine engine)
-      throws IOException, InterruptedException {
-    try {
-      return engine.isVersioned()
-          ? api.read(engine.path() + "config").orElseGet(JsonObject::new)
-          : new JsonObject();
-    } catch (VaultException denied) {
-      if (denied.canRetry()) {
-        throw denied;
-      }
-      return new JsonObject();
-    }
-  }
-
   @Override
-  public void read(Receiver receiver) throws IOException, InterruptedException {
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     if (path.endsWith("/")) {
       deleted.addAll(
           secrets.readFolder(path, (found, secret) -> receiver.accept(item(found, secret))));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.vault.DataApi;
 
 /**
@@ -31,7 +32,7 @@ record Policies(DataApi api, Map<String, JsonObject> policies) implements Items 
   }
 
   @Override
-  public void read(Receiver receiver) throws IOException, InterruptedException {
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
       if (!BUILT_IN.contains(policy.getKey())) {
         String text = policy.getValue().get("Raw").getAsString();

@@ -18,6 +18,8 @@ import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.recover.Difference.State;
+import vaultsnapshot.tasks.ParallelCalls;
+import vaultsnapshot.tasks.Step;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.Polling;
 
@@ -33,7 +35,7 @@ public final class Recovery {
 
   private final List<Selection> excluded;
   private final boolean overwrite;
-  private final Availability vault;
+  private final Step vault;
   private final IntConsumer compared;
 
   private final List<Source> sources = new ArrayList<>();
@@ -47,12 +49,6 @@ public final class Recovery {
   private final Set<Mount> wholeMounts = new LinkedHashSet<>();
   private final Map<Selection, String> absent = new LinkedHashMap<>();
 
-  /** Fails if Vault doesn't answer at all, so that thousands of requests needn't time out. */
-  @FunctionalInterface
-  interface Availability {
-    void check() throws IOException, InterruptedException;
-  }
-
   /** The selected items of an engine. Its settings come first, because they limit new secrets. */
   private record Source(Selection selection, List<Item> settings, Items items) {}
 
@@ -64,9 +60,11 @@ public final class Recovery {
   /**
    * @param excluded what to leave out
    * @param overwrite whether to replace values that Vault would lose
+   * @param vault fails if Vault doesn't answer at all, so that thousands of requests needn't time
+   *     out
    * @param compared receives the number of compared items
    */
-  Recovery(List<Selection> excluded, boolean overwrite, Availability vault, IntConsumer compared) {
+  Recovery(List<Selection> excluded, boolean overwrite, Step vault, IntConsumer compared) {
     this.excluded = excluded;
     this.overwrite = overwrite;
     this.vault = vault;
@@ -193,7 +191,7 @@ public final class Recovery {
       throws IOException, InterruptedException {
     unrecovered.add(path, failure.getMessage());
     if (failure.canRetry()) {
-      vault.check();
+      vault.run();
     }
   }
 
@@ -332,7 +330,7 @@ public final class Recovery {
         unrecovered.add(path, "It has changed since you started. Run the command again.");
         return;
       }
-      item.write().write(path);
+      item.write().accept(path);
       Difference left =
           Polling.until(STANDBY_DELAY, () -> item.comparison().compare(path).state() == State.SAME)
               ? Difference.SAME

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.archive.Sha256;
 import vaultsnapshot.contents.TransitBackups;
+import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
 
@@ -30,7 +31,7 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
           "auto_rotate_period");
 
   @Override
-  public void read(Receiver receiver) throws IOException, InterruptedException {
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     backups.readFor(
         api.isOpenBao(),
         (name, backup) ->

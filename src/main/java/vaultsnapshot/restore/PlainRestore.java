@@ -1,10 +1,12 @@
 package vaultsnapshot.restore;
 
 import java.io.IOException;
+import java.io.InputStream;
 import vaultsnapshot.contents.RewriteReport;
+import vaultsnapshot.tasks.Task;
 
 /** Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens. */
-public record PlainRestore(RestorePlan plan, Restore.Upload snapshot, long sizeBytes)
+public record PlainRestore(RestorePlan plan, Task<InputStream> snapshot, long sizeBytes)
     implements Replacement {
   @Override
   public RewriteReport report() {

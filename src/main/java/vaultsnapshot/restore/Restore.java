@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.stream.ProgressInputStream;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.vault.Polling;
 import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.VaultSession;
@@ -61,12 +62,6 @@ public final class Restore {
     this.cluster = cluster;
     this.target = target;
     this.progress = progress;
-  }
-
-  /** Opens the archive that a restore sends. */
-  @FunctionalInterface
-  public interface Upload {
-    InputStream open() throws IOException, InterruptedException;
   }
 
   /** What a restore did to the cluster's data. */
@@ -119,11 +114,11 @@ public final class Restore {
    * @param force whether the node must also take a snapshot that its seal can't open
    * @throws UnclearChangeException if the node may have restored it without answering
    */
-  public void apply(Upload snapshot, long sizeBytes, boolean force)
+  public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
     // Without the right keys, a Shamir node can't say whether the mark exists.
     boolean marked = !(force && target.seal().isShamir());
-    try (InputStream archive = snapshot.open()) {
+    try (InputStream archive = snapshot.run()) {
       progress.accept("Restoring. Don't interrupt this.");
       // While the user read the plan, a load balancer may have closed the connection, and the
       // next one could lead to a standby.

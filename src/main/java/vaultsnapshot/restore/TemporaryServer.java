@@ -24,6 +24,7 @@ import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotRewriter;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.errors.Problems;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.vault.Polling;
 import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.SystemApi.InitialKeys;
@@ -140,12 +141,12 @@ public final class TemporaryServer implements AutoCloseable {
     return json;
   }
 
-  private static void await(ServerProcess process, Polling.Condition ready)
+  private static void await(ServerProcess process, Task<Boolean> ready)
       throws IOException, InterruptedException {
-    Polling.Condition runningAndReady =
+    Task<Boolean> runningAndReady =
         () -> {
           process.requireRunning();
-          return ready.holds();
+          return ready.run();
         };
     if (!Polling.until(START_TIMEOUT, runningAndReady)) {
       throw new ExplainedException(

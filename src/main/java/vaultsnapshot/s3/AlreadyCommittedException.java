@@ -9,6 +9,7 @@ public final class AlreadyCommittedException extends BucketException {
         "%s: run '%s' has already stored a snapshot of %s bytes under this key. It was not overwritten"
             .formatted(
                 existing.location(), existing.runId().orElse("unknown"), existing.sizeBytes()),
+        false,
         cause);
     this.existing = existing;
   }

@@ -49,7 +49,6 @@ import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectTaggingRequest;
@@ -114,38 +113,26 @@ public final class Bucket {
             .key(settings.fullKey(key))
             .checksumMode(ChecksumMode.ENABLED)
             .build();
-    Optional<HeadObjectResponse> head;
     try {
-      head = find(request, s3::headObject);
+      Optional<HeadObjectResponse> head = find(request, s3::headObject);
+      return head.isEmpty()
+          ? Optional.empty()
+          : Optional.of(BucketObject.of(settings, key, head.get()));
     } catch (BucketException refused) {
-      throw explainByGet(key, refused);
+      throw UNEXPLAINED_STATUSES.contains(refused.status()) ? explainByGet(key, refused) : refused;
     }
-    return head.isEmpty()
-        ? Optional.empty()
-        : Optional.of(BucketObject.of(settings, key, head.get()));
   }
 
   /** Returns whether an object existed and was deleted. Only buckets with versions know this. */
   public boolean isDeleted(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =
         HeadObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key)).build();
-    return send(
-        request,
-        limited -> {
-          try {
-            s3.headObject(limited);
-            return false;
-          } catch (S3Exception failure) {
-            if (isMissing(limited, failure)) {
-              return failure
-                  .awsErrorDetails()
-                  .sdkHttpResponse()
-                  .firstMatchingHeader("x-amz-delete-marker")
-                  .isPresent();
-            }
-            throw failure;
-          }
-        });
+    try {
+      send(request, s3::headObject);
+      return false;
+    } catch (BucketException failure) {
+      return requireMissing(request, failure).header("x-amz-delete-marker").isPresent();
+    }
   }
 
   /**
@@ -154,9 +141,7 @@ public final class Bucket {
    */
   private BucketException explainByGet(String key, BucketException refused)
       throws InterruptedException {
-    if (!UNEXPLAINED_STATUSES.contains(refused.status())) {
-      return refused;
-    }
+
     try {
       find(get(key).range("bytes=0-0").build(), s3::getObject)
           .ifPresent(ResponseInputStream::abort);
@@ -499,34 +484,27 @@ public final class Bucket {
   /** Sends a request. Returns nothing if S3 answers that the object or setting doesn't exist. */
   private <R extends S3Request, T> Optional<T> find(R request, Function<R, T> call)
       throws BucketException, InterruptedException {
-    return send(
-        request,
-        limited -> {
-          try {
-            return Optional.of(call.apply(limited));
-          } catch (S3Exception failure) {
-            if (isMissing(request, failure)) {
-              return Optional.empty();
-            }
-            throw failure;
-          }
-        });
+    try {
+      return Optional.of(send(request, call));
+    } catch (BucketException failure) {
+      requireMissing(request, failure);
+      return Optional.empty();
+    }
   }
 
-  private static boolean isMissing(S3Request request, S3Exception failure) {
-    return switch (failure.statusCode()) {
-      case 404 -> !isMissingBucket(failure);
-      // S3 answers this for the tags of a deleted object if the bucket keeps versions.
-      case 405 -> request.getValueForField("Key", String.class).isPresent();
-      default -> false;
-    };
-  }
-
-  /** The SDK throws NoSuchBucketException only for some operations. */
-  private static boolean isMissingBucket(S3Exception failure) {
-    return failure instanceof NoSuchBucketException
-        || (failure.awsErrorDetails() != null
-            && "NoSuchBucket".equals(failure.awsErrorDetails().errorCode()));
+  /** Throws the failure unless it says that the object or setting doesn't exist. */
+  private static S3Answer requireMissing(S3Request request, BucketException failure)
+      throws BucketException {
+    if (!(failure.getCause() instanceof S3Exception error)) {
+      throw failure;
+    }
+    S3Answer answer = new S3Answer(error);
+    // S3 answers 405 for the tags of a deleted object if the bucket keeps versions.
+    if ((failure.status() == 404 && !answer.code().equals("NoSuchBucket"))
+        || (failure.status() == 405 && request.getValueForField("Key", String.class).isPresent())) {
+      return answer;
+    }
+    throw failure;
   }
 
   private <R extends S3Request, T> T send(R request, Function<R, T> call)
@@ -551,11 +529,9 @@ public final class Bucket {
     R limited = (R) request.toBuilder().overrideConfiguration(limits).build();
     try {
       return call.apply(limited);
-    } catch (AbortedException aborted) {
-      throw errors.interrupted(aborted);
     } catch (SdkException failure) {
       // An interrupt closes the socket, so the SDK reports a connection error.
-      if (Thread.currentThread().isInterrupted()) {
+      if (failure instanceof AbortedException || Thread.currentThread().isInterrupted()) {
         throw errors.interrupted(failure);
       }
       throw errors.explain(failure);

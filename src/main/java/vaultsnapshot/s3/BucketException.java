@@ -11,11 +11,6 @@ public class BucketException extends ExplainedException {
     this(message, false, null);
   }
 
-  /** Creates a failure that another attempt can't fix. */
-  BucketException(String message, Throwable cause) {
-    this(message, false, cause);
-  }
-
   BucketException(String message, boolean canRetry, @Nullable Throwable cause) {
     super(message, canRetry, cause);
   }

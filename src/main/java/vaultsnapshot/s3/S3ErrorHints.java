@@ -1,10 +1,8 @@
 package vaultsnapshot.s3;
 
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
@@ -13,6 +11,14 @@ import vaultsnapshot.config.StorageSettings;
 /** Says how to fix an error that S3 returned. */
 record S3ErrorHints(StorageSettings settings, Region region, S3Operation operation) {
   private static final String REGION_HEADER = "x-amz-bucket-region";
+
+  /**
+   * The reason that S3 gives to callers in the bucket's own account or organization. See
+   * 'Troubleshoot access denied (403 Forbidden) errors' in the S3 user guide.
+   */
+  private static final Pattern DENIAL =
+      Pattern.compile(
+          "is not authorized to perform: (?<action>\\S+) on resource: \\S+ (?:with an explicit deny in an? (?<denying>.+)|because no (?<lacking>.+) allows the \\S+ action)");
 
   private static final String ROLE_POLICY = "the IAM role's policy";
 
@@ -24,72 +30,51 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + ROLE_POLICY
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
 
-  /**
-   * Returns the hint, or nothing if S3's own message says enough.
-   *
-   * @param code S3's error code, or for example {@code HTTP 403} if S3 sent none
-   */
-  Optional<String> find(AwsServiceException error, String code) {
+  /** Returns the hint, or an empty text if S3's own message says enough. */
+  String find(S3Answer answer) {
+    String code = answer.code();
     return switch (code) {
-      case "NoSuchBucket" ->
-          Optional.of("The bucket doesn't exist. Create it, or correct " + bucketSetting());
-      case "InvalidBucketName" ->
-          Optional.of("The bucket's name is invalid. Correct " + bucketSetting());
+      case "NoSuchBucket" -> "The bucket doesn't exist. Create it, or correct " + bucketSetting();
+      case "InvalidBucketName" -> "The bucket's name is invalid. Correct " + bucketSetting();
       case "PermanentRedirect",
           "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException",
           "HTTP 301" ->
-          Optional.of(otherRegion(error));
+          "The bucket is in %s. Use a bucket in the function's region. On the command line, set AWS_REGION to the bucket's region"
+              .formatted(
+                  answer.header(REGION_HEADER).map("the region "::concat).orElse("another region"));
       case "ExpiredToken",
           "ExpiredTokenException",
           "InvalidAccessKeyId",
           "InvalidToken",
           "SignatureDoesNotMatch" ->
-          Optional.of(
-              "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role");
+          "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
       case "HTTP 400" ->
-          Optional.of(
-              "S3 gave no reason. Usual reasons are expired credentials and a bucket in another region");
+          "S3 gave no reason. Usual reasons are expired credentials and a bucket in another region";
       case "NotImplemented", "HTTP 501" ->
-          Optional.of(
-              operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
-                  ? "Backups need a store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
-                  : "Your S3-compatible store lacks this feature");
-      case "RequestTimeTooSkewed" -> Optional.of("This machine's clock is wrong. Correct it");
+          operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
+              ? "Backups need a store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
+              : "Your S3-compatible store lacks this feature";
+      case "RequestTimeTooSkewed" -> "This machine's clock is wrong. Correct it";
       case "InvalidObjectState" ->
-          Optional.of(
-              "The object is archived. Request it with RestoreObject, and try again when S3 has restored it");
+          "The object is archived. Request it with RestoreObject, and try again when S3 has restored it";
       case "NoSuchUpload" ->
-          Optional.of(
-              "The unfinished upload no longer exists. Check what else aborts uploads in this bucket");
+          "The unfinished upload no longer exists. Check what else aborts uploads in this bucket";
       case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
-          Optional.of(
-              operation == S3Operation.GET
-                  ? "The object was replaced after it was checked. Find out what else writes to this folder, then start again"
-                  : "Another run or program was writing to the same key. Check what else writes to this folder");
+          operation == S3Operation.GET
+              ? "The object was replaced after it was checked. Find out what else writes to this folder, then start again"
+              : "Another run or program was writing to the same key. Check what else writes to this folder";
       case "InternalError", "ServiceUnavailable", "SlowDown", "HTTP 500", "HTTP 503" ->
-          Optional.of(
-              "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard");
+          "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard";
       case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
-          Optional.of("The data changed on the way to S3. Check proxies and gateways in between");
-      case "AccessDenied", "HTTP 403" -> Optional.of(proxyHint(error) + accessDenied(error));
-      default -> code.startsWith("KMS.") ? Optional.of(ALLOW_KEY) : Optional.empty();
+          "The data changed on the way to S3. Check proxies and gateways in between";
+      case "AccessDenied", "HTTP 403" -> proxyHint(answer.error()) + accessDenied(answer.message());
+      default -> code.startsWith("KMS.") ? ALLOW_KEY : "";
     };
   }
 
   private String bucketSetting() {
     return "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
-  }
-
-  private static String otherRegion(AwsServiceException error) {
-    String region =
-        Optional.ofNullable(error.awsErrorDetails())
-            .map(AwsErrorDetails::sdkHttpResponse)
-            .flatMap(response -> response.firstMatchingHeader(REGION_HEADER))
-            .map(name -> "the region " + name)
-            .orElse("another region");
-    return "The bucket is in %s. Use a bucket in the function's region. On the command line, set AWS_REGION to the bucket's region"
-        .formatted(region);
   }
 
   /** S3 gives each answer a request ID. */
@@ -99,24 +84,29 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
         : "";
   }
 
-  private String accessDenied(AwsServiceException error) {
-    String message =
-        Optional.ofNullable(error.awsErrorDetails()).map(AwsErrorDetails::errorMessage).orElse("");
-    Optional<AccessDenial> denial =
-        AccessDenial.parse(message).filter(found -> !found.action().startsWith("kms:"));
-    if (denial.isPresent()) {
-      return changePolicy(denial.get());
+  private String accessDenied(String message) {
+    Matcher denial = DENIAL.matcher(message);
+    if (denial.find() && !denial.group("action").startsWith("kms:")) {
+      return changePolicy(denial);
     }
     return message.toLowerCase(Locale.ROOT).contains("kms") ? ALLOW_KEY : allowOperation();
   }
 
-  private String changePolicy(AccessDenial denial) {
-    String hint = denial.hint(resource(denial.action()));
-    if (denial.explicit() && denial.action().equals("s3:PutObject")) {
+  private String changePolicy(Matcher denial) {
+    // The denied action can differ from the one that the operation needs.
+    String action = denial.group("action");
+    String permission = action + " on " + resource(action);
+    boolean explicit = denial.group("denying") != null;
+    String hint =
+        explicit
+            ? "A statement in %s denies %s. Change that statement, because an Allow statement can't override it"
+                .formatted(policy(denial.group("denying")), permission)
+            : "Allow " + permission + " in " + policy(denial.group("lacking"));
+    if (explicit && action.equals("s3:PutObject")) {
       return hint
           + ". If it demands an encryption header, set EncryptionKey to the key that it names. The function then sends the header";
     }
-    return denial.action().equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
+    return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, use StringLikeIfExists there, because this request has no prefix"
             .formatted(hint, WITHOUT_LIST_PERMISSION)
         : hint;
@@ -163,46 +153,11 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return settings.bucket().endsWith("-s3alias");
   }
 
-  /**
-   * The reason that S3 gives to callers in the bucket's own account or organization. See
-   * 'Troubleshoot access denied (403 Forbidden) errors' in the S3 user guide.
-   *
-   * @param action the denied action, which can differ from the one that the operation needs
-   * @param explicit whether a statement denies the action; otherwise no statement allows it
-   * @param policyKind for example {@code identity-based policy} or {@code service control policy}
-   */
-  private record AccessDenial(String action, boolean explicit, String policyKind) {
-    private static final Pattern MESSAGE =
-        Pattern.compile(
-            "is not authorized to perform: (\\S+) on resource: \\S+ (?:with an explicit deny in an? (.+)|because no (.+) allows the \\S+ action)");
-
-    static Optional<AccessDenial> parse(String message) {
-      Matcher match = MESSAGE.matcher(message);
-      if (!match.find()) {
-        return Optional.empty();
-      }
-      Optional<String> denying = Optional.ofNullable(match.group(2));
-      return Optional.of(
-          new AccessDenial(
-              match.group(1),
-              denying.isPresent(),
-              denying.orElseGet(() -> match.group(3)).strip()));
-    }
-
-    String hint(String resource) {
-      String permission = action + " on " + resource;
-      return explicit
-          ? "A statement in %s denies %s. Change that statement, because an Allow statement can't override it"
-              .formatted(policy(), permission)
-          : "Allow " + permission + " in " + policy();
-    }
-
-    private String policy() {
-      return switch (policyKind) {
-        case "resource-based policy" -> "the bucket policy";
-        case "identity-based policy" -> ROLE_POLICY;
-        default -> "the " + policyKind;
-      };
-    }
+  private static String policy(String kind) {
+    return switch (kind.strip()) {
+      case "resource-based policy" -> "the bucket policy";
+      case "identity-based policy" -> ROLE_POLICY;
+      default -> "the " + kind.strip();
+    };
   }
 }

@@ -2,15 +2,14 @@ package vaultsnapshot.s3;
 
 import java.net.UnknownHostException;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.model.S3Request;
 import vaultsnapshot.config.StorageSettings;
+import vaultsnapshot.errors.Failures;
 import vaultsnapshot.errors.MissingAwsCredentials;
 
 /**
@@ -52,49 +51,22 @@ public record S3ErrorMapper(
   }
 
   private BucketException errorAnswer(AwsServiceException error) {
-    String code = code(error);
-    String hint =
-        new S3ErrorHints(settings, region, operation)
-            .find(error, code)
-            .map(". "::concat)
-            .orElse("");
-    String message = request() + " failed: " + describe(error, code) + hint;
-    return isRetryable(error, code)
-        ? BucketException.temporary(message, error)
-        : new BucketException(message, error);
+    S3Answer answer = new S3Answer(error);
+    String hint = new S3ErrorHints(settings, region, operation).find(answer);
+    String message =
+        request() + " failed: " + answer.describe() + (hint.isEmpty() ? "" : ". " + hint);
+    return new BucketException(message, isRetryable(error, answer.code()), error);
   }
 
   private BucketException missingAnswer(SdkException failure) {
     Optional<String> permanent =
         MissingAwsCredentials.explainMissing(failure).or(() -> untrustedCertificate(failure));
-    if (permanent.isPresent()) {
-      return new BucketException(request() + " failed: " + permanent.get(), failure);
-    }
-    return BucketException.temporary(request() + " failed: " + connectionProblem(failure), failure);
+    String reason = permanent.orElseGet(() -> connectionProblem(failure));
+    return new BucketException(request() + " failed: " + reason, permanent.isEmpty(), failure);
   }
 
   private String request() {
     return "s3://%s/%s: %s".formatted(settings.bucket(), key, operation.apiName());
-  }
-
-  /** Answers to HEAD have no body, so they contain no error code. */
-  private static String code(AwsServiceException error) {
-    return Optional.ofNullable(error.awsErrorDetails())
-        .map(AwsErrorDetails::errorCode)
-        .filter(code -> !code.isBlank())
-        .orElseGet(() -> "HTTP " + error.statusCode());
-  }
-
-  private static String describe(AwsServiceException error, String code) {
-    String message =
-        Optional.ofNullable(error.awsErrorDetails())
-            .map(AwsErrorDetails::errorMessage)
-            .filter(text -> !text.isBlank())
-            .map(text -> " '" + text + "'")
-            .orElse("");
-    String status = code.startsWith("HTTP ") ? "" : "HTTP " + error.statusCode() + ", ";
-    String requestId = Optional.ofNullable(error.requestId()).orElse("none");
-    return code + message + " (" + status + "request id " + requestId + ")";
   }
 
   private boolean isRetryable(AwsServiceException error, String code) {
@@ -115,7 +87,7 @@ public record S3ErrorMapper(
   }
 
   private static Optional<String> untrustedCertificate(SdkException failure) {
-    return causes(failure)
+    return Failures.chain(failure).stream()
         .filter(SSLException.class::isInstance)
         .map(Throwable::getMessage)
         .filter(message -> message != null && message.contains("PKIX"))
@@ -129,19 +101,14 @@ public record S3ErrorMapper(
     if (failure instanceof ApiCallTimeoutException) {
       return "the time limit was reached before S3 answered. " + CHECK_NETWORK;
     }
-    String rootCause =
-        causes(failure).reduce((outer, inner) -> inner).map(Throwable::toString).orElse("");
+    String rootCause = Failures.chain(failure).getLast().toString();
     if (rootCause.contains(" " + settings.bucket() + ".") && !rootCause.contains(".amazonaws.")) {
       return rootCause
           + ". This host name can't be resolved. Your S3-compatible store probably expects the bucket's name in the path: set S3_PATH_STYLE=true";
     }
-    return causes(failure).anyMatch(UnknownHostException.class::isInstance)
+    return Failures.chain(failure).stream().anyMatch(UnknownHostException.class::isInstance)
         ? "%s. This host name can't be resolved. Check DNS, the VPC's endpoint for S3, and AWS_ENDPOINT_URL_S3"
             .formatted(rootCause)
         : rootCause + ". Retries failed too. " + CHECK_NETWORK;
-  }
-
-  private static Stream<Throwable> causes(Throwable failure) {
-    return Stream.iterate(failure, cause -> cause != null, Throwable::getCause);
   }
 }

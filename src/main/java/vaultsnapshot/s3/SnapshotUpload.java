@@ -9,16 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import vaultsnapshot.tasks.Task;
 
 /**
  * Uploads what is written to it, several parts at a time. The snapshot becomes visible in the
@@ -41,8 +39,8 @@ public final class SnapshotUpload extends OutputStream {
   private Optional<byte[]> buffer = Optional.empty();
   private int filled;
 
-  /** The first failure of a part. Writing stops when it is set. */
-  private final AtomicReference<@Nullable IOException> partFailure = new AtomicReference<>();
+  /** Writing stops when a part has failed. */
+  private volatile Optional<IOException> partFailure = Optional.empty();
 
   /** Whether the upload can be aborted without deleting a snapshot that may be complete. */
   private boolean canAbort = true;
@@ -213,7 +211,9 @@ public final class SnapshotUpload extends OutputStream {
       } catch (InterruptedException interrupted) {
         throw interrupted(interrupted);
       }
-      throwIfOneFailed();
+      if (partFailure.isPresent()) {
+        throw partFailure.get();
+      }
     }
     return buffer.get();
   }
@@ -234,38 +234,19 @@ public final class SnapshotUpload extends OutputStream {
     try {
       return bucket.sendPart(key, created.uploadId(), number, full, length);
     } catch (IOException failure) {
-      partFailure.compareAndSet(null, failure);
+      partFailure = Optional.of(failure);
       throw failure;
     } finally {
       buffers.giveBack(full);
     }
   }
 
-  private void throwIfOneFailed() throws IOException {
-    IOException failure = partFailure.get();
-    if (failure != null) {
-      throw failure;
-    }
-  }
-
   private List<CompletedPart> completedParts() throws IOException, InterruptedException {
     List<CompletedPart> completed = new ArrayList<>();
     for (Future<CompletedPart> part : parts) {
-      try {
-        completed.add(part.get());
-      } catch (ExecutionException failed) {
-        throw failure(failed.getCause());
-      }
+      completed.add(Task.await(part));
     }
     return completed;
-  }
-
-  private static IOException failure(@Nullable Throwable cause) {
-    return switch (cause) {
-      case IOException known -> known;
-      case InterruptedException interrupted -> interrupted(interrupted);
-      case null, default -> throw new IllegalStateException(cause);
-    };
   }
 
   private static InterruptedIOException interrupted(InterruptedException cause) {

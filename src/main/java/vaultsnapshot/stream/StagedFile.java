@@ -83,6 +83,11 @@ public final class StagedFile extends OutputStream {
     }
   }
 
+  /** Removes the content, so that it can be written again. */
+  public void clear() throws IOException {
+    channel.truncate(0);
+  }
+
   public long sizeBytes() throws IOException {
     return channel.size();
   }

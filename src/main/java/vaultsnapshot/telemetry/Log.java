@@ -1,6 +1,7 @@
 package vaultsnapshot.telemetry;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -61,6 +62,13 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context) 
     JsonObject line = failureLine(Level.ERROR, message, failure, fields);
     line.addProperty("stack", FailureText.stack(failure));
     write(line);
+  }
+
+  /** Logs the stack trace of a failure whose message the caller reports, if it is a bug. */
+  public void ifBug(String message, Exception failure) {
+    if (!(failure instanceof IOException)) {
+      unexpected(message, failure);
+    }
   }
 
   private JsonObject failureLine(

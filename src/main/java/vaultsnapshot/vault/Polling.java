@@ -3,6 +3,7 @@ package vaultsnapshot.vault;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.vault.http.VaultException;
 
 /** Waits until a server is ready. */
@@ -11,22 +12,16 @@ public final class Polling {
 
   private Polling() {}
 
-  /** Asks a server whether it is ready. */
-  @FunctionalInterface
-  public interface Condition {
-    boolean holds() throws IOException, InterruptedException;
-  }
-
   /**
    * Returns whether the condition became true within the limit. Vault's errors mean "not yet",
    * because servers refuse requests while they start, elect a leader or apply a snapshot.
    */
-  public static boolean until(Duration limit, Condition condition)
+  public static boolean until(Duration limit, Task<Boolean> condition)
       throws IOException, InterruptedException {
     Instant deadline = Instant.now().plus(limit);
     while (Instant.now().isBefore(deadline)) {
       try {
-        if (condition.holds()) {
+        if (condition.run()) {
           return true;
         }
       } catch (VaultException notReady) {

@@ -76,7 +76,7 @@ public final class ClusterDiscovery {
   }
 
   /** Asks all nodes at the same time, because each unreachable address takes a full timeout. */
-  private void readStatuses(Collection<URI> targets) throws VaultException, InterruptedException {
+  private void readStatuses(Collection<URI> targets) throws InterruptedException {
     List<Callable<NodeStatus>> requests =
         targets.stream()
             .map(address -> (Callable<NodeStatus>) () -> statusReader.status(address))

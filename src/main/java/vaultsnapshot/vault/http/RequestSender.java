@@ -11,7 +11,7 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
 import vaultsnapshot.config.VaultSettings;
-import vaultsnapshot.stream.BoundedCall;
+import vaultsnapshot.tasks.BoundedCall;
 
 /**
  * Sends requests and follows redirects, but only to trusted hosts.

@@ -1,13 +1,10 @@
-package vaultsnapshot.stream;
+package vaultsnapshot.tasks;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import vaultsnapshot.errors.ExplainedException;
 
 /**
@@ -36,32 +33,20 @@ public final class BoundedCall {
     // A platform thread, because hashing never blocks. On a single core, a virtual thread would
     // stop all others, such as the uploads.
     Thread thread = Thread.ofPlatform().daemon().name("bounded-call").start(task);
+    boolean ended = false;
     try {
-      return task.get(left.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
-      end(thread, abort);
-      throw tooLate();
-    } catch (InterruptedException interrupted) {
-      end(thread, abort);
-      throw interrupted;
-    } catch (ExecutionException failed) {
-      throw cause(failed);
+      ended = thread.join(left);
+    } finally {
+      if (!ended) {
+        abort.run();
+        thread.interrupt();
+        thread.join(MAX_ABORT_TIME);
+      }
     }
-  }
-
-  private static void end(Thread thread, Runnable abort) throws InterruptedException {
-    abort.run();
-    thread.interrupt();
-    thread.join(MAX_ABORT_TIME);
-  }
-
-  private static IOException cause(ExecutionException failed) {
-    return switch (failed.getCause()) {
-      case IOException known -> known;
-      case RuntimeException ours -> throw ours;
-      case Error error -> throw error;
-      case null, default -> throw new IllegalStateException(failed);
-    };
+    if (!ended) {
+      throw tooLate();
+    }
+    return Task.await(task);
   }
 
   private static ExplainedException tooLate() {

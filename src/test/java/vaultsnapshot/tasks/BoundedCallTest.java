@@ -1,4 +1,4 @@
-package vaultsnapshot.stream;
+package vaultsnapshot.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
