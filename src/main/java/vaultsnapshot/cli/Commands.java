@@ -32,8 +32,8 @@ import vaultsnapshot.terminal.CommandContext;
 /** Runs the subcommands of {@code vault-snapshot} and reports their failures. */
 @Command(
     name = "vault-snapshot",
-    description = "Take, check and restore snapshots of Vault and OpenBao clusters.",
     mixinStandardHelpOptions = true,
+    description = "Take, check and restore snapshots of Vault and OpenBao clusters.",
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
@@ -47,42 +47,32 @@ import vaultsnapshot.terminal.CommandContext;
       "Exit codes: 0 success, 1 a snapshot is damaged or has no receipt, 2 wrong",
       "arguments or settings, 3 any other failure, 130 interrupted with Ctrl-C."
     })
-final class Commands implements Callable<Integer> {
+record Commands(CommandContext context) implements Callable<Integer> {
   /** Commands that change a cluster, so it must be clear which one the user means. */
   private static final Set<String> CHANGES =
       Set.of("restore", "recover", "remove-peer", "join", "bootstrap");
 
-  private final CommandContext context;
-
-  Commands(CommandContext context) {
-    this.context = context;
-  }
-
   /** Runs the command that the arguments name and returns its exit code. */
   int run(String... arguments) {
-    return commandLine().execute(arguments);
+    return withVersion(commandLine()).execute(arguments);
   }
 
   /** Prints the help, because no subcommand was given. */
   @Override
   public Integer call() {
-    commandLine().usage(context.err());
+    withVersion(commandLine()).usage(context.err());
     return ExitCode.USAGE;
   }
 
-  private CommandLine commandLine() {
-    CommandLine commands = withSubcommands();
-    setVersion(commands);
-    return commands;
-  }
-
   /** Without a version, the option --version of a subcommand prints nothing. */
-  private static void setVersion(CommandLine command) {
+  private static CommandLine withVersion(CommandLine command) {
     command.getCommandSpec().version("vault-snapshot " + Version.NUMBER);
-    command.getSubcommands().values().forEach(Commands::setVersion);
+
+    command.getSubcommands().values().forEach(Commands::withVersion);
+    return command;
   }
 
-  private CommandLine withSubcommands() {
+  private CommandLine commandLine() {
     // An early version had this command. "verify" does the same.
     CommandLine inspect = new CommandLine(new VerifyCommand(context));
     inspect.getCommandSpec().usageMessage().hidden(true);
@@ -128,16 +118,14 @@ final class Commands implements Callable<Integer> {
             .filter(subcommand -> !subcommand.usageMessage().hidden())
             .map(CommandSpec::name)
             .toList();
-    context
-        .err()
-        .println(
-            failure instanceof UnmatchedArgumentException unmatched
-                ? describeUnknown(unmatched, subcommands)
-                : withoutValue(failure));
+    context.note(
+        failure instanceof UnmatchedArgumentException unmatched
+            ? describeUnknown(unmatched, subcommands)
+            : withoutValue(failure));
     if (!subcommands.isEmpty()) {
-      context.err().println("Expected a command: " + String.join(", ", subcommands));
+      context.note("Expected a command: " + String.join(", ", subcommands));
     }
-    context.err().println("For help, run: " + command.getCommandSpec().qualifiedName() + " --help");
+    context.note("For help, run: " + command.getCommandSpec().qualifiedName() + " --help");
     return ExitCode.USAGE;
   }
 
@@ -181,13 +169,13 @@ final class Commands implements Callable<Integer> {
   private int reportFailure(Exception failure) {
     if (failure instanceof InterruptedException) {
       String message = Optional.ofNullable(failure.getMessage()).orElse("");
-      context.err().println(message.matches("|sleep interrupted") ? "Interrupted." : message);
+      context.note(message.matches("|sleep interrupted") ? "Interrupted." : message);
     } else if (failure instanceof BackupException backup
         ? backup.isExpected()
         : failure instanceof IOException) {
-      context.err().println(Failures.message(failure));
+      context.note(Failures.message(failure));
     } else {
-      context.err().println("Internal error. Please report it with this stack trace:");
+      context.note("Internal error. Please report it with this stack trace:");
       failure.printStackTrace(context.err());
     }
     return switch (failure) {

@@ -5,7 +5,6 @@ import java.util.Optional;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.restore.TargetCluster;
 import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.StandardInput;
 import vaultsnapshot.text.Printable;
 
 /** Asks for the host name of a cluster before a command replaces its data. */
@@ -33,26 +32,14 @@ final class HostConfirmation {
           "is missing, and there is no terminal to ask you. To %s, add --confirm %s"
               .formatted(purpose, Printable.shellWord(hostName)));
     }
+    String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
     String answer =
-        confirmed.isPresent()
-            ? confirmed.get()
-            : ask(
-                context,
-                "To %s, type its host name (%s): ".formatted(purpose, hostName),
-                "the host name");
+        confirmed.isPresent() ? confirmed.get() : context.ask(question, "the host name");
     if (target.hostNames().stream().noneMatch(answer::equalsIgnoreCase)
         && !otherName.equals(Optional.of(answer))) {
       // The answer can be an unseal key, so the message doesn't repeat it.
       throw refused("Wrong host name", "expected '%s'".formatted(hostName));
     }
-  }
-
-  static String ask(CommandContext context, String question, String expected)
-      throws IOException, InterruptedException {
-    StandardInput.discardUnread();
-    context.out().print(question);
-    context.out().flush();
-    return StandardInput.readLine(context.in(), expected);
   }
 
   static InvalidInputException refused(String subject, String problem) {

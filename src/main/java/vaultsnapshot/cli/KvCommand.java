@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
 import vaultsnapshot.contents.MissingFromSnapshotException;
@@ -38,19 +37,13 @@ import vaultsnapshot.text.Printable;
     description =
         "You need the unseal keys that were valid when the snapshot was taken. See docs/recover.md.",
     synopsisSubcommandLabel = "COMMAND")
-final class KvCommand {
+record KvCommand(CommandContext context) {
   /** Sorting needs the paths in memory, so a longer list is sorted in batches of this size. */
   private static final int BATCH_SIZE = 10_000;
 
   private static final String ROW = "%-7s  %-30s  %s%n";
   private static final Gson JSON =
       new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
-
-  private final CommandContext context;
-
-  KvCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Command(
       name = "list",
@@ -83,12 +76,10 @@ final class KvCommand {
                 }
               });
       print(batch);
-      if (namespace().isEmpty() && !opened.namespaces().isEmpty()) {
-        context
-            .err()
-            .println(
-                "For secrets of other namespaces, set VAULT_NAMESPACE. The snapshot has: "
-                    + Printable.line(String.join(", ", opened.namespaces())));
+      if (context.namespace().isEmpty() && !opened.namespaces().isEmpty()) {
+        context.note(
+            "For secrets of other namespaces, set VAULT_NAMESPACE. The snapshot has: "
+                + Printable.line(String.join(", ", opened.namespaces())));
       }
       if (count.get() == 0) {
         throw new ExplainedException(
@@ -99,28 +90,20 @@ final class KvCommand {
     return ExitCode.SUCCESS;
   }
 
-  private String namespace() {
-    return VaultVariables.namespace(context.environment());
-  }
-
   private KvSecrets secrets(OpenSnapshot snapshot) throws IOException {
-    return snapshot.namespace(namespace()).kvSecrets();
+    return snapshot.namespace(context.namespace()).kvSecrets();
   }
 
   private void print(List<KvSecret> secrets) {
     secrets.sort(Comparator.comparing(KvSecret::path));
     // Writing each line separately would take most of the time.
-    context
-        .out()
-        .print(
-            secrets.stream()
-                .map(secret ->
-                    ROW.formatted(
-                        field(secret, "version"),
-                        field(secret, "created_time"),
-                        Printable.line(secret.path())))
-                .collect(Collectors.joining()));
+    context.out().print(secrets.stream().map(KvCommand::row).collect(Collectors.joining()));
     secrets.clear();
+  }
+
+  private static String row(KvSecret secret) {
+    String path = Printable.line(secret.path());
+    return ROW.formatted(field(secret, "version"), field(secret, "created_time"), path);
   }
 
   private static String field(KvSecret secret, String name) {
@@ -207,13 +190,13 @@ final class KvCommand {
         secret.metadata().isPresent()
             ? Map.of("data", secret.data(), "metadata", secret.metadata().get())
             : secret.data();
-    context.out().println(JSON.toJson(Map.of("data", data)));
+    context.print(JSON.toJson(Map.of("data", data)));
   }
 
   private void printTable(String title, JsonObject values) {
     TextTable table = new TextTable().row("Key", "Value").row("---", "-----");
     values.keySet().stream().sorted().forEach(key -> table.row(key, text(values.get(key))));
-    context.out().println("====== " + title + " ======\n" + table.text() + "\n");
+    context.print("====== " + title + " ======\n" + table.text() + "\n");
   }
 
   private static String text(JsonElement value) {

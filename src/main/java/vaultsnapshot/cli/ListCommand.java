@@ -64,9 +64,9 @@ final class ListCommand implements Callable<Integer> {
       SnapshotPage page =
           new SnapshotPageReader(store.catalog(), store.settings().cluster())
               .page(since, first, limit);
-      context.out().println(json ? page.toJson().strip() : text(page));
+      context.print(json ? page.toJson().strip() : text(page));
       String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
-      note.lines().forEach(context.err()::println);
+      note.lines().forEach(context::note);
       return ExitCode.SUCCESS;
     }
   }

@@ -30,14 +30,9 @@ public final class Main {
       NativeCrypto.install();
     }
     useDefaultRegion(System.getenv());
-    InterruptHandler interruption = InterruptHandler.ofThisThread();
-    int exitCode =
-        new Commands(
-                new CommandContext(
-                    System.getenv(), System.in, out, err, terminal, InstantSource.system()))
-            .run(arguments);
-    interruption.commandEnded();
-    System.exit(exitCode);
+    CommandContext context =
+        new CommandContext(System.getenv(), System.in, out, err, terminal, InstantSource.system());
+    System.exit(InterruptHandler.run(() -> new Commands(context).run(arguments)));
   }
 
   /** The AWS CLI reads this variable, but the SDK doesn't. */

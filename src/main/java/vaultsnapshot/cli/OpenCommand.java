@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.ServerVersion;
+import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.restore.InstalledServer;
 import vaultsnapshot.restore.ServerVariables;
@@ -86,31 +87,22 @@ final class OpenCommand implements Callable<Integer> {
   private TemporaryServer open() throws IOException, InterruptedException {
     Instant deadline = Deadlines.transfer();
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
-      context.err().println("Snapshot: " + selected.location());
-      InstalledServer program =
-          InstalledServer.find(path(), ServerVersion.readNewest(selected.open(deadline)));
-      context.err().println("Server:   %s, %s".formatted(program.version(), program.program()));
+      context.note("Snapshot: " + selected.location());
+      ServerVersion version = SnapshotOrigin.readBeginning(selected.open(deadline)).newestVersion();
+      InstalledServer program = InstalledServer.find(path(), version);
+      context.note("Server:   %s, %s".formatted(program.version(), program.program()));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
           OpenSnapshot source = SnapshotUnsealer.unseal(context, file.read())) {
-        context.err().println("Starting a temporary server.");
+        context.note("Starting a temporary server.");
         TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
         try {
-          context.err().println("Waiting until the server has loaded the snapshot.");
+          context.note("Waiting until the server has loaded the snapshot.");
           context.err().print(RestoreTexts.report(server.load(source, deadline)));
-          context
-              .err()
-              .println(
-                  "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
-          context
-              .err()
-              .println(
-                  "%s%s is open. Nothing that you do here changes your cluster."
-                      .formatted(
-                          selected.title(),
-                          selected
-                              .takenAt()
-                              .map(time -> ", " + TIME.format(time) + ",")
-                              .orElse("")));
+          context.note(
+              "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
+          String time = selected.takenAt().map(TIME::format).map(", %s,"::formatted).orElse("");
+          context.note(
+              selected.title() + time + " is open. Nothing that you do here changes your cluster.");
           return server;
         } catch (IOException | InterruptedException | RuntimeException failure) {
           server.close();
@@ -122,11 +114,11 @@ final class OpenCommand implements Callable<Integer> {
 
   /** Shows how to use the server, and waits for Ctrl-C. */
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
-    context.out().println(new ServerVariables(server).exports(context.variables()));
+    context.print(new ServerVariables(server).exports(context.variables()));
     if (server.hasWebPage(Deadlines.lookUp())) {
-      context.out().println("Web page: " + server.address() + "/ui");
+      context.print("Web page: " + server.address() + "/ui");
     }
-    context.out().println("Press Ctrl-C to close it and delete its data.");
+    context.print("Press Ctrl-C to close it and delete its data.");
     try {
       server.awaitEnd();
       return ExitCode.FAILED;

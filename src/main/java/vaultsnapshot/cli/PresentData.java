@@ -1,30 +1,32 @@
 package vaultsnapshot.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.archive.ArchiveVerifier;
+import java.util.function.LongConsumer;
 import vaultsnapshot.backup.BackupException;
 import vaultsnapshot.catalog.ListedSnapshot;
+import vaultsnapshot.catalog.NewestSnapshot;
+import vaultsnapshot.catalog.Receipt;
 import vaultsnapshot.catalog.SnapshotCatalog;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.config.Environment;
 import vaultsnapshot.config.StorageSettings;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.restore.TargetCluster;
 import vaultsnapshot.selection.CatalogConnection;
-import vaultsnapshot.selection.SnapshotSelector;
-import vaultsnapshot.stream.CopyingInputStream;
-import vaultsnapshot.stream.ProgressInputStream;
+import vaultsnapshot.selection.SnapshotUnsealer;
+import vaultsnapshot.stream.StagedFile;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.terminal.ProgressLine;
-import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.VaultSession;
 
 /**
@@ -52,7 +54,7 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
           return new PresentData(context, Optional.of(store.settings()));
         }
       } catch (IOException failure) {
-        context.err().println("The backup can't go into the bucket. " + failure.getMessage());
+        context.note("The backup can't go into the bucket. " + failure.getMessage());
       }
     }
     return new PresentData(context, Optional.empty());
@@ -83,22 +85,25 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
    */
   String backUp(VaultSession cluster) throws IOException, InterruptedException {
     if (folder.isPresent()) {
-      try (BackupServices services = BackupServices.open(context, true)) {
-        return folder
-            .get()
-            .location(services.backUp(SnapshotSelector.BEFORE_RESTORE).object().key());
+      try {
+        Receipt receipt = ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, true);
+        return folder.get().location(receipt.object().key());
       } catch (BackupException failure) {
-        context.err().println(failure.getMessage() + " Storing the data in a local file instead.");
+        context.note(failure.getMessage() + " Storing the data in a local file instead.");
       }
     }
-    return backUpToFile(cluster).toString();
+    Path file = createFile(context);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      download(context, cluster, out);
+    }
+    return file.toString();
   }
 
   /** Creates an empty file for a backup in the working directory. */
   static Path createFile(CommandContext context) throws IOException {
     Instant now = context.clock().instant();
     Path file =
-        Path.of(SnapshotName.stamp(now) + "-" + SnapshotSelector.BEFORE_RESTORE + ".snap")
+        Path.of(SnapshotName.stamp(now) + "-" + NewestSnapshot.BEFORE_RESTORE + ".snap")
             .toAbsolutePath();
     try {
       Files.createFile(
@@ -112,25 +117,26 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
     return file;
   }
 
-  private Path backUpToFile(VaultSession cluster) throws IOException, InterruptedException {
-    Path file = createFile(context);
-    try (OutputStream out = Files.newOutputStream(file)) {
-      download(context, cluster, out);
-    }
-    return file;
+  /**
+   * Takes a snapshot of the cluster into {@code file}, and decrypts it. The caller closes the
+   * result.
+   *
+   * @param known the keys to try before the user is asked
+   */
+  static OpenSnapshot open(
+      CommandContext context, VaultSession cluster, StagedFile file, List<byte[]> known)
+      throws IOException, InterruptedException {
+    download(context, cluster, file);
+    return SnapshotUnsealer.unseal(
+        context, new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY, known);
   }
 
-  /** Takes a snapshot of the cluster, and verifies it. */
-  static void download(CommandContext context, VaultSession cluster, OutputStream out)
+  private static void download(CommandContext context, VaultSession cluster, OutputStream out)
       throws IOException, InterruptedException {
-    ProgressLine progress = new ProgressLine(context);
-    try (SnapshotDownload data = cluster.until(Deadlines.transfer()).download()) {
-      InputStream archive =
-          new ProgressInputStream(
-              data, bytes -> progress.reached("Reading the present data", bytes, Optional.empty()));
-      ArchiveVerifier.verify(new CopyingInputStream(archive, out));
-    } finally {
-      progress.clear();
+    try (ProgressLine progress = new ProgressLine(context)) {
+      LongConsumer onBytes =
+          done -> progress.reached("Reading the present data", done, Optional.empty());
+      cluster.until(Deadlines.transfer()).downloadTo(out, onBytes);
     }
   }
 }

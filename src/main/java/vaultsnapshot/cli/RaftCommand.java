@@ -27,12 +27,7 @@ import vaultsnapshot.vault.http.VaultException;
     header = "Show or change the members of a cluster.",
     description = "Set VAULT_ADDR. For 'peers' and 'remove-peer', also log in with 'vault login'.",
     synopsisSubcommandLabel = "COMMAND")
-final class RaftCommand {
-  private final CommandContext context;
-
-  RaftCommand(CommandContext context) {
-    this.context = context;
-  }
+record RaftCommand(CommandContext context) {
 
   @Command(name = "peers", mixinStandardHelpOptions = true, description = "List the members.")
   int peers() throws InvalidInputException, VaultException, InterruptedException {
@@ -42,7 +37,7 @@ final class RaftCommand {
         String state = peer.leader() ? "leader" : "follower";
         table.row(peer.nodeId(), peer.address(), state, Boolean.toString(peer.voter()));
       }
-      context.out().println(table.text());
+      context.print(table.text());
       return ExitCode.SUCCESS;
     }
   }
@@ -66,7 +61,7 @@ final class RaftCommand {
                 .formatted(node, nodeId, String.join(", ", members)));
       }
       cluster.raft().removePeer(nodeId);
-      context.out().println("Removed " + nodeId + " from the cluster at " + node + ".");
+      context.print("Removed " + nodeId + " from the cluster at " + node + ".");
       return ExitCode.SUCCESS;
     }
   }
@@ -88,14 +83,12 @@ final class RaftCommand {
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
       if (settings.clientCertificate().isPresent()) {
-        context
-            .err()
-            .println(
-                "Sending your client certificate and its private key to %s, which uses them to reach the leader."
-                    .formatted(node));
+        context.note(
+            "Sending your client certificate and its private key to %s, which uses them to reach the leader."
+                .formatted(node));
       }
       vault.system().join(node, leader);
-      context.out().println(describeJoin(node, vault.system().sealStatus(node)));
+      context.print(describeJoin(node, vault.system().sealStatus(node)));
       return ExitCode.SUCCESS;
     }
   }
@@ -120,9 +113,7 @@ final class RaftCommand {
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
       vault.system().bootstrap(node);
-      context
-          .out()
-          .println("Started the Raft cluster at " + node + ". Now let the other nodes join.");
+      context.print("Started the Raft cluster at " + node + ". Now let the other nodes join.");
       return ExitCode.SUCCESS;
     }
   }

@@ -2,19 +2,17 @@ package vaultsnapshot.cli;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.errors.ExplainedException;
@@ -30,7 +28,6 @@ import vaultsnapshot.selection.SnapshotSelector;
 import vaultsnapshot.selection.SnapshotUnsealer;
 import vaultsnapshot.selection.TemporarySnapshot;
 import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.StandardInput;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.VaultClient;
 import vaultsnapshot.vault.discovery.SealStatus;
@@ -120,7 +117,7 @@ final class RecoverCommand implements Callable<Integer> {
       SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
       RecoveryRequest request =
           new RecoveryRequest(
-              vault.data(ClusterLogin.token(context), namespace()),
+              vault.data(ClusterLogin.token(context), context.namespace()),
               paths.stream().map(path -> Selection.of(path, target)).toList(),
               excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList(),
               version,
@@ -148,22 +145,18 @@ final class RecoverCommand implements Callable<Integer> {
       Optional<Advice> advice =
           file.isFrom(cluster.clusterId()) ? request.adviceFor(sealed.takenAt()) : Optional.empty();
       if (advice.isPresent()) {
-        context.out().println(paths.getFirst() + ": " + advice.get().text());
+        context.print(paths.getFirst() + ": " + advice.get().text());
         return advice.get().isUnchanged();
       }
       try (OpenSnapshot opened = unseal(file, sealed)) {
         describeOtherCluster(opened, cluster, vault.addresses().getFirst())
-            .ifPresent(context.out()::println);
+            .ifPresent(context::print);
         Recovery recovery = recover(request, file, opened, vault);
-        recovery.absent().values().forEach(context.err()::println);
+        recovery.absent().values().forEach(context::note);
         absent = List.copyOf(recovery.absent().keySet());
       }
     }
     return (absent.isEmpty() || searchOlder(request.with(absent), location, vault)) && complete;
-  }
-
-  private String namespace() {
-    return VaultVariables.namespace(context.environment());
   }
 
   /** Asks for the unseal keys only once, unless the cluster was rekeyed between the snapshots. */
@@ -200,23 +193,16 @@ final class RecoverCommand implements Callable<Integer> {
         || !isConfirmed("Search %s, the newest first? [y/N]".formatted(older.describe()))) {
       return false;
     }
-    AtomicReference<RecoveryRequest> rest = new AtomicReference<>(request);
+    List<Selection> absent = new ArrayList<>(request.selections());
     older.search(key -> {
-      rest.set(rest.get().with(recoverFromOlder(rest.get(), key, vault)));
-      return rest.get().selections().isEmpty();
+      absent.retainAll(recoverFromOlder(request.with(List.copyOf(absent)), key, vault));
+      return absent.isEmpty();
     });
-    rest.get()
-        .selections()
-        .forEach(path ->
-            context
-                .err()
-                .println(
-                    "No older snapshot has "
-                        + path.path()
-                        + (path.path().matches("[^/]+/?")
-                            ? ". For a login method, begin with auth/."
-                            : "")));
-    return rest.get().selections().isEmpty();
+    for (Selection each : absent) {
+      String hint = each.path().matches("[^/]+/?") ? ". For a login method, begin with auth/." : "";
+      context.note("No older snapshot has " + each.path() + hint);
+    }
+    return absent.isEmpty();
   }
 
   /** Returns the paths that the snapshot doesn't have. Names it if it can't be read. */
@@ -231,7 +217,7 @@ final class RecoverCommand implements Callable<Integer> {
       if (read) {
         throw failure;
       }
-      context.err().println("Not searched: %s: %s".formatted(key, failure.getMessage()));
+      context.note("Not searched: %s: %s".formatted(key, failure.getMessage()));
       return request.selections();
     }
   }
@@ -241,7 +227,8 @@ final class RecoverCommand implements Callable<Integer> {
       RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, VaultClient vault)
       throws IOException, InterruptedException {
     Recovery recovery =
-        request.compare(opened.namespace(namespace()), file.count("Comparing", Optional.empty()));
+        request.compare(
+            opened.namespace(context.namespace()), file.count("Comparing", Optional.empty()));
     file.endCount();
     if (!recovery.isEmpty()) {
       write(recovery, file, vault.addresses().getFirst());
@@ -254,32 +241,30 @@ final class RecoverCommand implements Callable<Integer> {
 
   private void write(Recovery recovery, TemporarySnapshot file, URI address)
       throws IOException, InterruptedException {
-    PrintStream out = context.out();
-    out.println("Compared with the snapshot of %s:".formatted(takenAt));
-    out.println(recovery.describe());
+
+    context.print("Compared with the snapshot of %s:".formatted(takenAt));
+    context.print(recovery.describe());
     if (recovery.size() > 0) {
       if (!recovery.unrecovered().isEmpty()) {
-        out.println(recovery.unrecovered().describe());
+        context.print(recovery.unrecovered().describe());
       }
       if (!isConfirmed("Write %s to %s? [y/N]".formatted(recovery.subject(), address))) {
-        out.println("Nothing was changed.");
+        context.print("Nothing was changed.");
         complete = false;
         return;
       }
       String result = recovery.write(file.count("Writing", Optional.of(recovery.size())));
       file.endCount();
-      out.println(result);
+      context.print(result);
     }
     if (!recovery.unrecovered().isEmpty()) {
-      context.err().println(recovery.unrecovered().describe());
+      context.note(recovery.unrecovered().describe());
       complete = false;
     }
   }
 
   private boolean isConfirmed(String question) throws IOException, InterruptedException {
-    StandardInput.discardUnread();
-    context.out().println(question);
-    return StandardInput.readLine(context.in(), "yes or no").matches("(?i)y|yes");
+    return context.ask(question + "\n", "yes or no").matches("(?i)y|yes");
   }
 
   /**

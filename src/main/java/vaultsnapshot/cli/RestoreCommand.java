@@ -1,9 +1,9 @@
 package vaultsnapshot.cli;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.archive.SnapshotMeta;
 import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.contents.SnapshotRewriter.Purpose;
 import vaultsnapshot.errors.InvalidInputException;
@@ -139,18 +138,15 @@ final class RestoreCommand implements Callable<Integer> {
           "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
               .formatted(RestoreTexts.origin(snapshot, plan)));
     }
-    context.out().println(RestoreTexts.whyRewritten(plan, copy));
+    context.print(RestoreTexts.whyRewritten(plan, copy));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
         OpenSnapshot source =
-            SnapshotUnsealer.unseal(context, file.read(), "the snapshot's unseal key");
+            SnapshotUnsealer.unseal(context, file.read(), "the snapshot's unseal key", List.of());
         StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
       if (copy) {
         plan.requireOtherCluster(source);
       }
-      PresentData.download(context, cluster, present);
-      SealedSnapshot sealed = new SealedSnapshot(() -> new BufferedInputStream(present.open()));
-      try (OpenSnapshot target =
-          SnapshotUnsealer.unseal(context, sealed, SnapshotUnsealer.OWN_KEY, source.unsealKeys())) {
+      try (OpenSnapshot target = PresentData.open(context, cluster, present, source.unsealKeys())) {
         Purpose purpose = isCopy(snapshot, plan) ? Purpose.COPY : Purpose.MOVE;
         replaceData(
             cluster,
@@ -172,7 +168,7 @@ final class RestoreCommand implements Callable<Integer> {
         "The snapshot comes from %s. Does that cluster still run? (y/n): "
             .formatted(RestoreTexts.origin(snapshot, plan));
     while (isUndecided(plan) && context.terminal()) {
-      String answer = HostConfirmation.ask(context, question, "yes or no");
+      String answer = context.ask(question, "yes or no");
       copy = answer.matches("(?i)y|yes");
       move = answer.matches("(?i)n|no");
     }
@@ -199,20 +195,19 @@ final class RestoreCommand implements Callable<Integer> {
         "replace this cluster's data",
         clusterName.filter(_ -> plan.acceptsClusterName()));
     Instant begin = context.clock().instant();
-    Restore restore =
-        new Restore(cluster.until(Deadlines.transfer()), target, context.out()::println);
+    Restore restore = new Restore(cluster.until(Deadlines.transfer()), target, context::print);
     try {
       if (backup.isPresent()) {
-        context.out().println(NextSteps.undo(plan, backup.get().backUp(cluster)));
+        context.print(NextSteps.undo(plan, backup.get().backUp(cluster)));
       }
       replacement.run(restore);
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      context.err().println(restore.effect().message());
+      context.note(restore.effect().message());
       throw failure;
     }
-    context.out().println(NextSteps.after(plan, replacement, restore));
+    context.print(NextSteps.after(plan, replacement, restore));
     if (!copy && !(snapshot instanceof SnapshotFile)) {
-      context.out().println(NextSteps.otherSnapshot(begin));
+      context.print(NextSteps.otherSnapshot(begin));
     }
   }
 }

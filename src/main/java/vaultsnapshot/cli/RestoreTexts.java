@@ -26,7 +26,8 @@ final class RestoreTexts {
       RestorePlan plan,
       Replacement replacement,
       Optional<PresentData> backup,
-      Optional<String> clusterName) {
+      Optional<String> clusterName)
+      throws InterruptedException {
     TargetCluster target = plan.target();
     return row(
             "Snapshot",

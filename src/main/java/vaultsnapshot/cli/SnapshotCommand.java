@@ -45,11 +45,9 @@ final class SnapshotCommand implements Callable<Integer> {
           "got '%s'. Use up to 63 characters of a-z, 0-9 and '-', and don't begin with '-'"
               .formatted(label));
     }
-    try (BackupServices services = BackupServices.open(context, false)) {
-      Receipt receipt = services.backUp(label);
-      context.out().println(json ? receipt.toJson().strip() : summary(receipt));
-      return ExitCode.SUCCESS;
-    }
+    Receipt receipt = ManualBackup.take(context, label, false);
+    context.print(json ? receipt.toJson().strip() : summary(receipt));
+    return ExitCode.SUCCESS;
   }
 
   private static String summary(Receipt receipt) {

@@ -79,6 +79,6 @@ final class UsageCommand implements Callable<Integer> {
     if (sizes.size() > SHOWN) {
       table.row("", "", "... and %d smaller ones".formatted(sizes.size() - SHOWN));
     }
-    context.out().println(table.text() + "\n");
+    context.print(table.text() + "\n");
   }
 }

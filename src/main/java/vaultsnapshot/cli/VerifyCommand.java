@@ -46,7 +46,7 @@ final class VerifyCommand implements Callable<Integer> {
   private final CommandContext context;
 
   @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
-  private Optional<String> snapshot = Optional.empty();
+  private String argument = SnapshotSelector.NEWEST;
 
   @Option(
       names = "--since",
@@ -74,8 +74,8 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
-  void setSnapshot(String argument) {
-    snapshot = Optional.of(argument);
+  void setSnapshot(String snapshot) {
+    argument = snapshot;
   }
 
   @Override
@@ -87,36 +87,35 @@ final class VerifyCommand implements Callable<Integer> {
       }
       return decrypt();
     }
-    String argument = snapshot.orElse(SnapshotSelector.NEWEST);
+
     boolean hasNoReceipt =
         SnapshotFile.find(argument).isPresent()
             || CatalogConnection.foreignKey(argument).isPresent();
     VerificationReport report =
-        new VerificationReport(
-            hasNoReceipt ? List.of(print(verifyAlone(argument))) : verifyStored(argument));
+        new VerificationReport(hasNoReceipt ? List.of(print(verifyAlone())) : verifyStored());
     if (json) {
-      context.out().println(report.toJson().strip());
+      context.print(report.toJson().strip());
     }
     return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
   }
 
-  private Finding verifyAlone(String argument) throws IOException, InterruptedException {
+  private Finding verifyAlone() throws IOException, InterruptedException {
     SelectedSnapshot selected = SnapshotSelector.select(context, argument);
     try (selected) {
-      VerifiedSnapshot content = selected.verify(context);
+      VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
       return new Finding(
           selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
     } catch (DamagedArchiveException damaged) {
-      List<String> problems = List.of(String.valueOf(damaged.getMessage()));
+      List<String> problems = List.of(damaged.getMessage());
       return new Finding(selected.location(), selected.sizeBytes(), Optional.empty(), problems);
     }
   }
 
-  private List<Finding> verifyStored(String argument) throws IOException, InterruptedException {
+  private List<Finding> verifyStored() throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.openFor(context, argument)) {
       List<Finding> findings = new ArrayList<>();
-      List<SnapshotName> selected = select(store, argument);
-      for (SnapshotName name : findDeleted(store, argument, selected)) {
+      List<SnapshotName> selected = select(store);
+      for (SnapshotName name : findDeleted(store, selected)) {
         findings.add(print(new Finding(name.key(), 0, Optional.empty(), List.of(DELETED))));
       }
       for (SnapshotName name : selected) {
@@ -127,17 +126,15 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private int decrypt() throws IOException, InterruptedException {
-    String argument = snapshot.orElse(SnapshotSelector.NEWEST);
+
     try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument);
         OpenSnapshot opened = SnapshotUnsealer.unseal(context, file.read())) {
-      opened
-          .decryptAll()
-          .forEach((kind, count) -> context.out().println(count + " entries " + kind));
+      opened.decryptAll().forEach((kind, count) -> context.print(count + " entries " + kind));
     }
     return ExitCode.SUCCESS;
   }
 
-  private List<SnapshotName> select(CatalogConnection store, String argument)
+  private List<SnapshotName> select(CatalogConnection store)
       throws IOException, InterruptedException {
     if (!all && since.isEmpty()) {
       return List.of(SnapshotSelector.name(context, store, argument));
@@ -151,8 +148,7 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   /** Finds the snapshots that would have been selected too, or instead, if they still existed. */
-  private List<SnapshotName> findDeleted(
-      CatalogConnection store, String argument, List<SnapshotName> selected)
+  private List<SnapshotName> findDeleted(CatalogConnection store, List<SnapshotName> selected)
       throws IOException, InterruptedException {
     boolean several = all || since.isPresent();
     Optional<Instant> until = several ? Optional.of(Instant.MAX) : SnapshotSelector.until(argument);
@@ -170,21 +166,18 @@ final class VerifyCommand implements Callable<Integer> {
   private Finding verify(CatalogConnection store, SnapshotName name)
       throws IOException, InterruptedException {
     BucketObject version = SnapshotInBucket.select(store, name.key()).version();
-    ProgressLine progress = new ProgressLine(context);
-    try {
+    try (ProgressLine progress = new ProgressLine(context)) {
       return new StoredSnapshotCheck(
               store.catalog().until(Deadlines.transfer()),
               progress.forStage(name.stamp(), version.sizeBytes()))
           .check(name, version);
-    } finally {
-      progress.clear();
     }
   }
 
   private Finding print(Finding finding) {
     if (!json) {
-      context.out().println((finding.problems().isEmpty() ? "good  " : "BAD   ") + finding.key());
-      finding.problems().forEach(problem -> context.out().println("      " + problem));
+      context.print((finding.problems().isEmpty() ? "good  " : "BAD   ") + finding.key());
+      finding.problems().forEach(problem -> context.print("      " + problem));
     }
     return finding;
   }

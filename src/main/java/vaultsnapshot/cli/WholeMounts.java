@@ -10,16 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
-import vaultsnapshot.config.VaultVariables;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.MountMerge;
 import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.recover.FreshSnapshot;
 import vaultsnapshot.recover.PausedRestore;
 import vaultsnapshot.recover.RestoredMount;
 import vaultsnapshot.restore.Restore;
 import vaultsnapshot.restore.TargetCluster;
-import vaultsnapshot.selection.SnapshotUnsealer;
+import vaultsnapshot.stream.StagedFile;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.text.Printable;
@@ -55,8 +53,8 @@ final class WholeMounts {
    * caller closes the result, and can't read its data.
    */
   OpenSnapshot presentKeys(VaultClient vault) throws IOException, InterruptedException {
-    try (FreshSnapshot fresh = FreshSnapshot.take(logIn(vault), context.temporaryFolder())) {
-      return SnapshotUnsealer.unseal(context, fresh.read(), SnapshotUnsealer.OWN_KEY);
+    try (StagedFile fresh = StagedFile.createIn(context.temporaryFolder())) {
+      return PresentData.open(context, logIn(vault), fresh, List.of());
     }
   }
 
@@ -67,30 +65,28 @@ final class WholeMounts {
   /** Asks, and brings the mounts back. Returns whether all of them work. */
   boolean recover(VaultClient vault, OpenSnapshot older, Instant takenAt, List<Mount> mounts)
       throws IOException, InterruptedException {
-    String namespace = VaultVariables.namespace(context.environment());
+    String namespace = context.namespace();
     VaultSession cluster = logIn(vault);
     TargetCluster target = TargetCluster.read(cluster);
     PausedRestore restore =
         new PausedRestore(
-            cluster, target, context.temporaryFolder(), mayLoseWrites, context.out()::println);
-    try (FreshSnapshot fresh = FreshSnapshot.take(cluster, context.temporaryFolder());
-        OpenSnapshot present =
-            SnapshotUnsealer.unseal(
-                context, fresh.read(), SnapshotUnsealer.OWN_KEY, older.unsealKeys())) {
+            cluster, target, context.temporaryFolder(), mayLoseWrites, context::print);
+    try (StagedFile fresh = StagedFile.createIn(context.temporaryFolder());
+        OpenSnapshot present = PresentData.open(context, cluster, fresh, older.unsealKeys())) {
       MountMerge merge = new MountMerge(present, older, namespace, mounts);
       RestoredMount.requirePlugins(target.plugins(), mounts);
       printPlan(takenAt, mounts);
       HostConfirmation.require(context, target, confirmed, "pause this cluster", Optional.empty());
       run(restore, merge, present, target.address());
     }
-    context.out().println("The data is back. Checking that it works.");
+    context.print("The data is back. Checking that it works.");
     DataApi api = logIn(vault).data(namespace);
     List<String> problems = new ArrayList<>();
     for (Mount mount : mounts) {
       problems.addAll(RestoredMount.activate(api, mount));
-      context.out().println("Recovered %s.".formatted(Printable.line(mount.path())));
+      context.print("Recovered %s.".formatted(Printable.line(mount.path())));
     }
-    problems.stream().map(Printable::line).forEach(context.err()::println);
+    problems.stream().map(Printable::line).forEach(context::note);
     return problems.isEmpty();
   }
 
@@ -109,12 +105,10 @@ final class WholeMounts {
         Vault lets one request from each address pass the pause. If one writes, the command takes another snapshot. Only a write in the last moment before the restore is lost unnoticed.\
         """
             .formatted(takenAt, names);
-    context.out().println(plan);
+    context.print(plan);
     if (mounts.stream().anyMatch(mount -> mount.type().equals("database"))) {
-      context
-          .out()
-          .println(
-              "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles show their old passwords until you rotate them.");
+      context.print(
+          "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles show their old passwords until you rotate them.");
     }
   }
 
@@ -125,19 +119,16 @@ final class WholeMounts {
     try {
       restore.run(merge, present, backup);
     } catch (IOException | InterruptedException failure) {
-      context.err().println(restore.effect().message());
+      context.note(restore.effect().message());
       throw failure;
     } finally {
       if (restore.effect() == Restore.Effect.UNCHANGED) {
         Files.delete(backup);
       } else {
-        context
-            .out()
-            .println(
-                "To go back, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
-                    .formatted(
-                        Printable.shellWord(node.toString()),
-                        Printable.shellWord(backup.toString())));
+        context.print(
+            "To go back, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
+                .formatted(
+                    Printable.shellWord(node.toString()), Printable.shellWord(backup.toString())));
       }
     }
   }

@@ -27,12 +27,8 @@ final class AesGcm {
       return Optional.empty();
     }
     try {
-      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      cipher.init(
-          Cipher.DECRYPT_MODE,
-          new SecretKeySpec(key, "AES"),
-          new GCMParameterSpec(TAG_BYTES * Byte.SIZE, message, start, NONCE_BYTES));
-      cipher.updateAAD(additionalData);
+      byte[] nonce = Arrays.copyOfRange(message, start, ciphertext);
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce, additionalData);
       return Optional.of(cipher.doFinal(message, ciphertext, message.length - ciphertext));
     } catch (AEADBadTagException wrong) {
       return Optional.empty();
@@ -46,17 +42,20 @@ final class AesGcm {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
     try {
-      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      cipher.init(
-          Cipher.ENCRYPT_MODE,
-          new SecretKeySpec(key, "AES"),
-          new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
-      cipher.updateAAD(additionalData);
+      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, nonce, additionalData);
       byte[] message = Arrays.copyOf(nonce, NONCE_BYTES + content.length + TAG_BYTES);
       cipher.doFinal(content, 0, content.length, message, NONCE_BYTES);
       return message;
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
     }
+  }
+
+  private static Cipher cipher(int mode, byte[] key, byte[] nonce, byte[] additionalData)
+      throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BYTES * 8, nonce));
+    cipher.updateAAD(additionalData);
+    return cipher;
   }
 }

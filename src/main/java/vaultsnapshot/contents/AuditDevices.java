@@ -17,7 +17,7 @@ import vaultsnapshot.text.Json;
  * never becomes active if another stored device has the path of one.
  */
 final class AuditDevices {
-  static final List<String> TABLES = List.of("core/audit", "core/local-audit");
+  private static final List<String> TABLES = List.of("core/audit", "core/local-audit");
 
   private AuditDevices() {}
 
@@ -48,15 +48,12 @@ final class AuditDevices {
           kept.add(device);
         }
       }
-      JsonObject content = new JsonObject();
-      content.addProperty("type", "audit");
-      content.add("entries", kept);
-      changes.put(table, content);
+      changes.put(table, Json.of("type", "audit", "entries", kept));
     }
   }
 
   private static List<JsonObject> devices(OpenSnapshot cluster, String table) throws IOException {
-    return cluster.json(table).stream().flatMap(MountTables::descriptions).toList();
+    return Json.objects(cluster.json(table).orElseGet(JsonObject::new), "entries");
   }
 
   private static boolean isConfigured(JsonObject device) {

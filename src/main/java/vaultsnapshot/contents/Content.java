@@ -9,4 +9,10 @@ import java.io.IOException;
 @FunctionalInterface
 public interface Content<T> {
   T read() throws IOException;
+
+  /** Receives contents with their names, one at a time. */
+  @FunctionalInterface
+  interface Receiver<T> {
+    void accept(String name, Content<T> content) throws IOException, InterruptedException;
+  }
 }

@@ -3,6 +3,7 @@ package vaultsnapshot.contents;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ final class DataFilter {
   void applyFor(OpenSnapshot target) throws IOException {
     ServerVersion server = ServerVersion.of(target);
     boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
-    filterMounts("", "", new MountTables(target).haveVaultsForm(), sameProduct);
+    filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct);
     filterNamespaces(server);
     filterEntries(
         sameProduct
@@ -94,7 +95,8 @@ final class DataFilter {
   private void filterMounts(
       String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
     MountTables tables = new MountTables(snapshot, folder);
-    for (Mount mount : tables.mounts()) {
+    List<Mount> mounts = tables.mounts();
+    for (Mount mount : mounts) {
       String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
       if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
         kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
@@ -118,9 +120,8 @@ final class DataFilter {
             purpose == Purpose.ISOLATED ? CONNECTING : "This cluster has no plugin for", name);
       }
     }
-    tables
-        .keepOnly(mount -> kept.containsKey(folder + mount.folder()), vaultsForm)
-        .forEach(changes::replace);
+    mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));
+    new MountTableWriter(tables, changes).write(mounts, vaultsForm);
   }
 
   private boolean canRun(Mount mount) {
@@ -128,11 +129,11 @@ final class DataFilter {
       return mount.isSelfContained();
     }
     // A new cluster learns of external plugins from the snapshot.
-    String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin() + "/";
+    String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
     return mount.isBuiltIn()
         || hasPlugin.test(mount.plugin())
-        || snapshot.entries().keySet().stream()
-            .anyMatch(key -> (key + "/").startsWith(registration));
+        || snapshot.entries().containsKey(registration)
+        || !snapshot.keys(registration + "/").isEmpty();
   }
 
   private void checkPlugin(String plugin, String path) {

@@ -8,6 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.text.Json;
 
 /** Reads the metadata of a KV v2 secret, which is Vault's protobuf message {@code KeyMetadata}. */
 final class KvMetadata {
@@ -35,13 +36,18 @@ final class KvMetadata {
    */
   boolean isDeleted(Instant takenAt) {
     Instant end = takenAt.plusSeconds(1);
-    return message.messages(2).stream()
-        .filter(version -> version.number(1) == currentVersion())
+    return version(currentVersion())
+        .filter(version -> version.number(3) == 0)
         .map(version -> version.message(2))
-        .noneMatch(version ->
-            version.number(3) == 0
-                && (time(version.message(2)).isEmpty()
-                    || instant(version.message(2)).isAfter(end)));
+        .filter(deletion -> time(deletion).isEmpty() || instant(deletion).isAfter(end))
+        .isEmpty();
+  }
+
+  private Optional<ProtobufMessage> version(long number) {
+    return message.messages(2).stream()
+        .filter(entry -> entry.number(1) == number)
+        .map(entry -> entry.message(2))
+        .findFirst();
   }
 
   /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
@@ -55,22 +61,19 @@ final class KvMetadata {
 
   /** Returns the {@code metadata} that Vault's API returns for this version, if it exists. */
   Optional<JsonObject> describe(long number) {
-    return message.messages(2).stream()
-        .filter(version -> version.number(1) == number)
-        .findFirst()
-        .map(entry -> {
-          ProtobufMessage version = entry.message(2);
-          JsonObject description = new JsonObject();
-          description.addProperty("created_time", time(version.message(1)));
-          description.add("custom_metadata", JsonNull.INSTANCE);
-          description.addProperty("deletion_time", time(version.message(2)));
-          description.addProperty("destroyed", version.number(3) == 1);
-          description.addProperty("version", number);
-          if (!custom().isEmpty()) {
-            description.add("custom_metadata", custom());
-          }
-          return description;
-        });
+    return version(number)
+        .map(version ->
+            Json.of(
+                "created_time",
+                time(version.message(1)),
+                "custom_metadata",
+                custom().isEmpty() ? JsonNull.INSTANCE : custom(),
+                "deletion_time",
+                time(version.message(2)),
+                "destroyed",
+                version.number(3) == 1,
+                "version",
+                number));
   }
 
   /** Returns when a version was written, or an empty text if it doesn't exist. */
@@ -91,12 +94,13 @@ final class KvMetadata {
    * @param firstField the number of the message's field {@code max_versions}
    */
   static JsonObject settings(ProtobufMessage message, int firstField) {
-    JsonObject settings = new JsonObject();
-    settings.addProperty("max_versions", message.number(firstField));
-    settings.addProperty("cas_required", message.number(firstField + 1) > 0);
-    settings.addProperty(
-        "delete_version_after", duration(message.message(firstField + 2).number(1)));
-    return settings;
+    return Json.of(
+        "max_versions",
+        message.number(firstField),
+        "cas_required",
+        message.number(firstField + 1) > 0,
+        "delete_version_after",
+        duration(message.message(firstField + 2).number(1)));
   }
 
   /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */

@@ -39,11 +39,8 @@ public record KvMount(String path, String storage, boolean versioned) {
     if (!Set.of("kv", "generic").contains(type)) {
       return type;
     }
-    return Json.object(mount, "options")
-        .flatMap(options -> Json.text(options, "version"))
-        .filter(version -> version.equals("2"))
-        .map(_ -> V2)
-        .orElse(V1);
+    Optional<String> version = Json.text(Json.objectOrEmpty(mount, "options"), "version");
+    return version.equals(Optional.of("2")) ? V2 : V1;
   }
 
   /** Returns the key prefix of the entries that contain the secrets' names. */

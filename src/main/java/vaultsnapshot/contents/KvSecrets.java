@@ -15,12 +15,7 @@ import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.text.Printable;
 
 /** Reads the KV secrets of a namespace in a snapshot. */
-public final class KvSecrets {
-  private final Namespace namespace;
-
-  KvSecrets(Namespace namespace) {
-    this.namespace = namespace;
-  }
+public record KvSecrets(Namespace namespace) {
 
   /**
    * Lists the secrets at and below {@code path}, without their data. An empty path lists all.
@@ -74,12 +69,6 @@ public final class KvSecrets {
     }
   }
 
-  /** Receives secrets with their paths, one at a time. */
-  @FunctionalInterface
-  public interface Receiver {
-    void accept(String path, Content<KvSecret> secret) throws IOException, InterruptedException;
-  }
-
   /**
    * Reads the newest version of each secret in a folder, except deleted secrets.
    *
@@ -87,13 +76,13 @@ public final class KvSecrets {
    * @return the paths of the deleted secrets
    * @throws MissingFromSnapshotException if there is none
    */
-  public List<String> readFolder(String folder, Receiver receiver)
+  public List<String> readFolder(String folder, Content.Receiver<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(folder);
     String names = folder.substring(mount.path().length());
     AtomicInteger found = new AtomicInteger();
     List<String> deleted = new ArrayList<>();
-    Receiver counter =
+    Content.Receiver<KvSecret> counter =
         (path, secret) -> {
           found.incrementAndGet();
           receiver.accept(path, secret);
@@ -123,15 +112,19 @@ public final class KvSecrets {
     return deleted;
   }
 
-  private void readUnversioned(KvMount mount, String names, Receiver receiver)
+  private void readUnversioned(KvMount mount, String names, Content.Receiver<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
       while (reader.next(mount.storage() + names)) {
         String path = mount.path() + reader.key().substring(mount.storage().length());
-        Content<byte[]> data = namespace.content(reader);
-        receiver.accept(path, () -> new KvSecret(path, Keyring.parse(path, data.read())));
+        receiver.accept(path, unversioned(path, reader));
       }
     }
+  }
+
+  private Content<KvSecret> unversioned(String path, EntryReader entry) {
+    Content<byte[]> data = namespace.content(entry);
+    return () -> new KvSecret(path, Keyring.parse(path, data.read()));
   }
 
   /**
@@ -163,14 +156,11 @@ public final class KvSecrets {
       throw new ExplainedException(
           mount.path() + " is KV v1, which has no versions. Omit --secret-version.");
     } else {
-      readUnversioned(
-          mount,
-          name,
-          (other, secret) -> {
-            if (other.equals(path)) {
-              found.add(secret);
-            }
-          });
+      try (EntryReader reader = namespace.open()) {
+        if (reader.find(mount.storage() + name)) {
+          found.add(unversioned(path, reader));
+        }
+      }
     }
     if (found.isEmpty()) {
       throw notFound(path);

@@ -42,7 +42,8 @@ final class KvVersions {
   }
 
   /** Reads one version of each chosen secret. Also names those whose data is missing. */
-  void read(Choice choice, KvSecrets.Receiver receiver) throws IOException, InterruptedException {
+  void read(Choice choice, Content.Receiver<KvSecret> receiver)
+      throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
       while (reader.next(mount.storage())) {
         String key = reader.key();

@@ -1,6 +1,8 @@
 package vaultsnapshot.contents;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.time.Duration;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -110,22 +112,18 @@ public record Mount(String table, JsonObject description) {
 
   /** Returns its description and those settings that aren't the default, as the API has them. */
   public JsonObject settings() {
-    JsonObject settings = new JsonObject();
-    Json.object(description, "config")
-        .ifPresent(config ->
-            config
-                .asMap()
-                .forEach((name, value) -> {
-                  // Vault stores nanoseconds, and expects seconds.
-                  if (name.endsWith("_lease_ttl")) {
-                    settings.addProperty(name, Duration.ofNanos(value.getAsLong()).toSeconds());
-                  } else {
-                    settings.add(name, value);
-                  }
-                }));
+    JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
+    settings
+        .asMap()
+        .replaceAll((name, value) -> name.endsWith("_lease_ttl") ? seconds(value) : value);
     settings.add("description", description.get("description"));
     settings.asMap().values().removeIf(value -> value == null || UNSET.contains(value.toString()));
     return settings;
+  }
+
+  /** Converts a duration: Vault stores nanoseconds, and its API has seconds. */
+  public static JsonElement seconds(JsonElement stored) {
+    return new JsonPrimitive(Duration.ofNanos(stored.getAsLong()).toSeconds());
   }
 
   /** Returns whether it isn't in a namespace of Vault Enterprise. */

@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
@@ -91,13 +90,17 @@ public final class MountMerge {
       throws IOException {
     List<Mount> remains = MountConflicts.findRemains(paused, namespace, mounts);
     ChangedEntries changes = new ChangedEntries(paused);
-    new MountTables(paused, source.folder()).replace(remains, mounts).forEach(changes::replace);
+    MountTables tables = new MountTables(paused, source.folder());
+    List<Mount> all = tables.mounts();
+    all.removeAll(remains);
+    all.addAll(mounts);
+    new MountTableWriter(tables, changes).write(all, tables.haveVaultsForm());
     remains.forEach(old -> changes.remove(source.folderOf(old)));
     for (Mount mount : mounts) {
       changes.replace(source.folderOf(mount), to -> copy(older, source.folderOf(mount), to));
     }
     writeWithoutPause(paused, changes, out);
-    check(paused, remains, written);
+    check(paused, remains, all, written);
   }
 
   private void writeWithoutPause(OpenSnapshot paused, ChangedEntries changes, OutputStream out)
@@ -115,11 +118,12 @@ public final class MountMerge {
   }
 
   /** Vault accepts any entries, also those with which it can never start again. */
-  private void check(OpenSnapshot paused, List<Mount> remains, SealedSnapshot.Archive written)
+  private void check(
+      OpenSnapshot paused,
+      List<Mount> remains,
+      List<Mount> expected,
+      SealedSnapshot.Archive written)
       throws IOException {
-    List<Mount> expected = new ArrayList<>(paused.namespace(namespace).mounts());
-    expected.removeAll(remains);
-    expected.addAll(mounts);
     Predicate<String> others =
         inFoldersOf(mounts)
             .or(key -> key.startsWith(QUOTAS))
@@ -127,7 +131,7 @@ public final class MountMerge {
             .negate();
     String hashOfOthers = hash(paused.archive(), others.and(inFoldersOf(remains).negate()));
     try (OpenSnapshot merged = new SealedSnapshot(written).unsealWith(paused)) {
-      List<Mount> found = merged.namespace(namespace).mounts();
+      List<Mount> found = new MountTables(merged, source.folder()).mounts();
       if (found.size() != expected.size()
           || !found.containsAll(expected)
           || !hash(written, inFoldersOf(mounts)).equals(hashOfMounts)

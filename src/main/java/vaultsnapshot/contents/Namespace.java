@@ -19,9 +19,6 @@ import vaultsnapshot.text.Printable;
 public final class Namespace {
   static final String LIST = "core/namespaces/";
 
-  static final String ENTRIES =
-      "(namespaces/[^/]+/)?core/namespaces/.+|namespaces/[^/]+/core/keyring";
-
   private final OpenSnapshot snapshot;
   private final String folder;
   private final List<Mount> mounts;
@@ -70,15 +67,12 @@ public final class Namespace {
 
   private static void addChildren(OpenSnapshot snapshot, String parent, Map<String, String> folders)
       throws IOException {
-    for (Map.Entry<String, byte[]> entry : snapshot.entries().entrySet()) {
-      String key = entry.getKey();
-      if (key.startsWith(parent + LIST)) {
-        JsonObject child = snapshot.json(key, entry.getValue());
-        String folder = "namespaces/" + child.get("uuid").getAsString() + "/";
-        folders.put(child.get("path").getAsString(), folder);
-        if (!hasOwnKeys(snapshot, folder)) {
-          addChildren(snapshot, folder, folders);
-        }
+    for (String key : snapshot.keys(parent + LIST)) {
+      JsonObject child = snapshot.json(key).orElseThrow();
+      String folder = "namespaces/" + child.get("uuid").getAsString() + "/";
+      folders.put(child.get("path").getAsString(), folder);
+      if (!hasOwnKeys(snapshot, folder)) {
+        addChildren(snapshot, folder, folders);
       }
     }
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.archive.DamagedArchiveException;
@@ -24,17 +25,18 @@ import vaultsnapshot.archive.DamagedArchiveException;
 @SuppressWarnings("ArrayRecordComponent") // Keys can be erased only in arrays.
 public record OpenSnapshot(
     SealedSnapshot.Archive archive,
-    Map<String, byte[]> entries,
+    SortedMap<String, byte[]> entries,
     Keyring keyring,
     byte[] rootKeys,
     SealedMessage rootKeyMessage,
     byte[] sealKey,
     List<byte[]> unsealKeys)
     implements AutoCloseable {
+  static final String CLUSTER = "core/cluster/local/info";
 
   /** Returns all secrets engines and login methods. */
   public List<Mount> mounts() throws IOException {
-    return new MountTables(this).mounts();
+    return new MountTables(this, "").mounts();
   }
 
   /**
@@ -64,7 +66,7 @@ public record OpenSnapshot(
 
   /** Returns the {@code name} and {@code id} of the cluster that wrote the snapshot. */
   public Optional<JsonObject> cluster() throws IOException {
-    return json(SnapshotRewriter.CLUSTER);
+    return json(CLUSTER);
   }
 
   /** Decrypts every entry and returns the number of entries for each result. */
@@ -92,6 +94,11 @@ public record OpenSnapshot(
       }
     }
     return counts;
+  }
+
+  /** Returns the keys of those {@link #entries} that begin with {@code prefix}. */
+  Set<String> keys(String prefix) {
+    return entries.subMap(prefix, prefix + Character.MAX_VALUE).keySet();
   }
 
   /** Returns the decrypted content of one of {@link #entries}. */

@@ -135,9 +135,7 @@ final class ProductConversion {
       }
       defaultSshIssuer = List.of(id, name);
       for (String half : List.of("public_key", "private_key")) {
-        JsonObject key = new JsonObject();
-        key.add("key", issuer.get(half));
-        changes.put(folder + "ca_" + half, key);
+        changes.put(folder + "ca_" + half, Json.of("key", issuer.get(half)));
       }
     }
     sshIssuers.clear();

@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.archive.DamagedArchiveException;
@@ -24,22 +24,16 @@ public final class SealedSnapshot {
   static final String OTHER_CLUSTER =
       "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.";
 
-  /** These open the other entries, or describe the cluster and its seal. */
-  private static final Pattern OPENING_RECORDS =
-      Pattern.compile(
-          String.join(
-              "|",
-              SEAL_CONFIG,
-              ROOT_KEY,
-              Keyring.ENTRY,
-              MountTables.ENTRIES,
-              Namespace.ENTRIES,
-              ServerVersion.ENTRIES,
-              SnapshotRewriter.TARGET_ENTRIES));
+  /**
+   * These open the other entries, or describe the cluster. The list of locked users in {@code
+   * core/login/} is left out, because it can be long.
+   */
+  private static final Pattern CORE_ENTRIES =
+      Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt");
 
   private final Archive archive;
   private final Instant takenAt;
-  private final Map<String, byte[]> entries = new HashMap<>();
+  private final SortedMap<String, byte[]> entries = new TreeMap<>();
   private final byte[] checksums;
   private final byte[] sealedChecksums;
 
@@ -50,7 +44,7 @@ public final class SealedSnapshot {
       takenAt = reader.archive().time();
       while (reader.next("")) {
         String key = reader.key();
-        if (OPENING_RECORDS.matcher(key).matches()) {
+        if (CORE_ENTRIES.matcher(key).matches()) {
           entries.put(key, reader.value());
         }
       }

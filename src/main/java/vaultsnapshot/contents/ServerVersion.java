@@ -1,14 +1,10 @@
 package vaultsnapshot.contents;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.errors.ExplainedException;
@@ -24,39 +20,26 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
 
   private static final String VERSIONS = "core/versions/";
 
-  static final String ENTRIES = OPENBAO_KEY + "|" + VERSIONS + ".*";
-
   /** Reads the version that was installed last. */
   static ServerVersion of(OpenSnapshot snapshot) throws IOException {
     Instant newest = Instant.MIN;
     Optional<Version> number = Optional.empty();
-    for (Map.Entry<String, byte[]> entry : snapshot.entries().entrySet()) {
-      String key = entry.getKey();
-      if (key.startsWith(VERSIONS)) {
-        JsonObject json = snapshot.json(key, entry.getValue());
-        Instant installed =
-            OffsetDateTime.parse(json.get("TimestampInstalled").getAsString()).toInstant();
-        if (installed.isAfter(newest)) {
-          newest = installed;
-          number = Optional.of(Version.parse(key.substring(VERSIONS.length())));
-        }
+    for (String key : snapshot.keys(VERSIONS)) {
+      String time = snapshot.json(key).orElseThrow().get("TimestampInstalled").getAsString();
+      Instant installed = OffsetDateTime.parse(time).toInstant();
+      if (installed.isAfter(newest)) {
+        newest = installed;
+        number = Optional.of(Version.parse(key.substring(VERSIONS.length())));
       }
     }
     return new ServerVersion(isOpenBao(snapshot.entries().keySet()), number);
   }
 
   /**
-   * Reads the newest version that a cluster ever ran. This needs no key, and only the beginning of
-   * the snapshot.
+   * Returns the newest version that a cluster ever ran, by the keys of the entries in {@code
+   * core/}.
    */
-  public static ServerVersion readNewest(InputStream archive) throws IOException {
-    Set<String> keys = new HashSet<>();
-    try (EntryReader reader = new EntryReader(archive)) {
-      // Entries are sorted, and 0 follows the slash.
-      while (reader.next("") && reader.key().compareTo("core0") < 0) {
-        keys.add(reader.key());
-      }
-    }
+  static ServerVersion newest(Set<String> keys) {
     return new ServerVersion(
         isOpenBao(keys),
         keys.stream()

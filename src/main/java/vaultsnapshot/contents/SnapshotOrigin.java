@@ -38,11 +38,16 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {
-      while (origin.sealEntries.size() < 2 && reader.next("core/")) {
+      while (reader.next("core/")) {
         origin.accept(reader.key(), reader.value());
       }
     }
     return origin;
+  }
+
+  /** Returns the newest version that the cluster ever ran. */
+  public ServerVersion newestVersion() {
+    return ServerVersion.newest(coreKeys);
   }
 
   public boolean isOpenBao() {

@@ -13,7 +13,6 @@ import vaultsnapshot.errors.ExplainedException;
  * plugins and autopilot settings. {@link DataFilter} decides which data it gets.
  */
 public final class SnapshotRewriter {
-  static final String CLUSTER = "core/cluster/local/info";
   static final String PLUGIN_CATALOG = "core/plugin-catalog/";
 
   /** The target's entries that its keyring doesn't encrypt. */
@@ -27,16 +26,6 @@ public final class SnapshotRewriter {
   /** These describe the old cluster's nodes and seal. The target writes its own. */
   private static final List<String> OBSOLETE =
       List.of("core/lock", "core/leader/", "core/seal-gen-info", "core/raft/autopilot/state");
-
-  static final String TARGET_ENTRIES =
-      String.join(
-          "|",
-          String.join("|", SEAL),
-          String.join("|", NODE_SETTINGS),
-          String.join("|", AuditDevices.TABLES),
-          CLUSTER,
-          RootTokens.SALT,
-          PLUGIN_CATALOG + ".*");
 
   private final OpenSnapshot snapshot;
   private final OpenSnapshot target;
@@ -73,10 +62,11 @@ public final class SnapshotRewriter {
     for (String key : NODE_SETTINGS) {
       takeFromTarget(key);
     }
-    for (String key : target.entries().keySet()) {
-      if (key.startsWith(PLUGIN_CATALOG) || (key.equals(CLUSTER) && purpose != Purpose.MOVE)) {
-        takeFromTarget(key);
-      }
+    for (String key : target.keys(PLUGIN_CATALOG)) {
+      takeFromTarget(key);
+    }
+    if (purpose != Purpose.MOVE) {
+      takeFromTarget(OpenSnapshot.CLUSTER);
     }
     RootTokens.copy(target, snapshot, changes);
     AuditDevices.filter(snapshot, target, purpose, changes, report);

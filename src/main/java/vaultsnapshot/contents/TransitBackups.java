@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.text.Json;
 
 /**
  * The keys of a transit engine, in the form that {@code transit/restore} accepts.
@@ -11,31 +12,16 @@ import vaultsnapshot.errors.ExplainedException;
  * <p>A key's present versions are in the entry {@code policy/NAME}, all versions in {@code
  * archive/NAME}.
  */
-public final class TransitBackups {
+public record TransitBackups(Namespace namespace, Mount engine) {
   /** The types of keys are stored as numbers. Both products agree on those below this one. */
   private static final int OPENBAOS_HMAC = 10;
 
   private static final int VAULTS_HMAC = 11;
 
-  private final Namespace namespace;
-  private final String folder;
-
-  /**
-   * @param engine a transit engine
-   */
-  public TransitBackups(Namespace namespace, Mount engine) {
-    this.namespace = namespace;
-    this.folder = namespace.folderOf(engine);
-  }
-
-  /** Receives keys, one at a time. */
-  @FunctionalInterface
-  public interface Receiver {
-    void accept(String name, Content<JsonObject> backup) throws IOException, InterruptedException;
-  }
-
   /** Reads all keys that users created, for OpenBao or for Vault. */
-  public void readFor(boolean openBao, Receiver receiver) throws IOException, InterruptedException {
+  public void readFor(boolean openBao, Content.Receiver<JsonObject> receiver)
+      throws IOException, InterruptedException {
+    String folder = namespace.folderOf(engine);
     try (EntryReader archives = namespace.open();
         EntryReader policies = namespace.open()) {
       while (policies.next(folder + "policy/")) {
@@ -62,8 +48,7 @@ public final class TransitBackups {
       throw new ExplainedException(
           "%s has no keys of this type.".formatted(forOpenBao ? "OpenBao" : "Vault"));
     }
-    JsonObject backup = new JsonObject();
-    backup.add("policy", key);
+    JsonObject backup = Json.of("policy", key);
     if (archive.isPresent()) {
       backup.add("archived_keys", Keyring.parse(name, archive.get().read()));
     }

@@ -4,8 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +30,8 @@ final class CertificateAuthorities implements Items {
       Map.of(2, "issuing-certificates", 4, "crl-signing", 8, "ocsp-signing");
 
   /** What happens if a certificate would live longer than its CA, by the stored number. */
-  private static final List<String> NOT_AFTER = List.of("err", "truncate", "permit");
+  private static final Map<Long, String> NOT_AFTER =
+      Map.of(0L, "err", 1L, "truncate", 2L, "permit");
 
   /** How a CA signs its revocation lists, by the stored number. Ed25519 has only one way. */
   private static final Map<Long, String> SIGNATURES =
@@ -116,7 +115,7 @@ final class CertificateAuthorities implements Items {
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     Map<String, JsonObject> keys = entries("config/key/");
-    Set<String> pending = new HashSet<>(keys.keySet());
+    Map<String, JsonObject> pending = new TreeMap<>(keys);
     for (Map.Entry<String, JsonObject> issuer : entries("config/issuer/").entrySet()) {
       JsonObject entry = issuer.getValue();
       String id = issuer.getKey();
@@ -129,18 +128,10 @@ final class CertificateAuthorities implements Items {
               _ -> writeIssuer(id, entry, key)));
     }
     // A key without a certificate waits until another CA has signed its request.
-    for (String id : pending) {
-      JsonObject key = keys.get(id);
-      if (key != null) {
-        receiver.accept(
-            new Item(
-                engine + "key/" + name(key).orElse(id),
-                target ->
-                    importedKeys.contains(key) || api.read(target).isPresent()
-                        ? Difference.SAME
-                        : Difference.MISSING,
-                _ -> importKey(key)));
-      }
+    for (Map.Entry<String, JsonObject> entry : pending.entrySet()) {
+      JsonObject key = entry.getValue();
+      String path = engine + "key/" + name(key).orElse(entry.getKey());
+      receiver.accept(new Item(path, target -> compareKey(target, key), _ -> importKey(key)));
     }
     for (Map.Entry<String, JsonObject> role : entries("role/").entrySet()) {
       JsonObject wanted = role(role.getValue());
@@ -158,10 +149,17 @@ final class CertificateAuthorities implements Items {
     return true;
   }
 
+  private Difference compareKey(String target, JsonObject key)
+      throws IOException, InterruptedException {
+    boolean exists = importedKeys.contains(key) || api.read(target).isPresent();
+    return exists ? Difference.SAME : Difference.MISSING;
+  }
+
   private Difference compareRole(String target, JsonObject role)
       throws IOException, InterruptedException {
     return api.read(target)
-        .map(present -> Difference.ofSettings(Settings.changes(withLiveIssuer(role), present)))
+        .map(
+            present -> Difference.ofSettings(EngineSettings.changes(withLiveIssuer(role), present)))
         .orElse(Difference.MISSING);
   }
 
@@ -187,18 +185,14 @@ final class CertificateAuthorities implements Items {
   private Difference compareIssuer(JsonObject entry, Optional<JsonObject> key) {
     return Optional.ofNullable(liveIssuers.get(certificate(entry)))
         .filter(issuer -> key.isEmpty() || !issuer.get("key_id").getAsString().isEmpty())
-        .map(issuer -> Difference.ofSettings(Settings.changes(issuerSettings(entry), issuer)))
+        .map(issuer -> Difference.ofSettings(EngineSettings.changes(issuerSettings(entry), issuer)))
         .orElse(Difference.MISSING);
   }
 
   private void writeIssuer(String oldId, JsonObject entry, Optional<JsonObject> key)
       throws IOException, InterruptedException {
-    JsonObject bundle = new JsonObject();
-    bundle.addProperty(
-        "pem_bundle",
-        key.flatMap(found -> Json.text(found, "private_key")).orElse("")
-            + "\n"
-            + certificate(entry));
+    String privateKey = key.flatMap(found -> Json.text(found, "private_key")).orElse("");
+    JsonObject bundle = Json.of("pem_bundle", privateKey + "\n" + certificate(entry));
     JsonObject imported = api.write(live.path() + "issuers/import/bundle", bundle, bundle);
     String id = importedIssuer(imported, certificate(entry));
     String issuer = live.path() + "issuer/" + id;
@@ -206,10 +200,9 @@ final class CertificateAuthorities implements Items {
     Optional<String> keyName = key.flatMap(CertificateAuthorities::name);
 
     if (keyName.isPresent()) {
-      JsonObject name = new JsonObject();
-      name.addProperty("key_name", keyName.get());
+
       String keyId = written.get("key_id").getAsString();
-      api.write(live.path() + "key/" + keyId, name);
+      api.write(live.path() + "key/" + keyId, Json.of("key_name", keyName));
     }
     JsonObject config = entries.getOrDefault("config/issuers", new JsonObject());
     if (hasNoDefault && Json.text(config, "default").equals(Optional.of(oldId))) {
@@ -231,36 +224,32 @@ final class CertificateAuthorities implements Items {
   }
 
   private void importKey(JsonObject key) throws IOException, InterruptedException {
-    JsonObject body = new JsonObject();
-    body.add("pem_bundle", key.get("private_key"));
-    name(key).ifPresent(name -> body.addProperty("key_name", name));
+    JsonObject body = Json.of("pem_bundle", key.get("private_key"), "key_name", name(key));
     api.write(live.path() + "keys/import", body, body);
     importedKeys.add(key);
   }
 
   private static JsonObject issuerSettings(JsonObject entry) {
-    JsonObject settings = new JsonObject();
-    name(entry).ifPresent(name -> settings.addProperty("issuer_name", name));
-    Json.wholeNumber(entry, "usage")
-        .ifPresent(usage -> settings.addProperty("usage", describeUsage(usage)));
-    Json.wholeNumber(entry, "not_after_behavior")
-        .filter(number -> number < NOT_AFTER.size())
-        .ifPresent(number ->
-            settings.addProperty("leaf_not_after_behavior", NOT_AFTER.get(number.intValue())));
-    Json.wholeNumber(entry, "revocation_signature_algorithm")
-        .map(SIGNATURES::get)
-        .ifPresent(name -> settings.addProperty("revocation_signature_algorithm", name));
-    Json.object(entry, "aia_uris")
-        .ifPresent(urls -> {
-          for (String name :
-              List.of("issuing_certificates", "crl_distribution_points", "ocsp_servers")) {
-            if (urls.get(name) instanceof JsonArray addresses) {
-              settings.add(name, addresses);
-            }
-          }
-          Json.flag(urls, "enable_templating")
-              .ifPresent(on -> settings.addProperty("enable_aia_url_templating", on));
-        });
+    JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
+    Optional<Long> notAfter = Json.wholeNumber(entry, "not_after_behavior");
+    Optional<Long> signature = Json.wholeNumber(entry, "revocation_signature_algorithm");
+    JsonObject settings =
+        Json.of(
+            "issuer_name",
+            name(entry),
+            "usage",
+            Json.wholeNumber(entry, "usage").map(CertificateAuthorities::describeUsage),
+            "leaf_not_after_behavior",
+            notAfter.map(NOT_AFTER::get),
+            "revocation_signature_algorithm",
+            signature.map(SIGNATURES::get),
+            "enable_aia_url_templating",
+            Json.flag(urls, "enable_templating"));
+    for (String name : List.of("issuing_certificates", "crl_distribution_points", "ocsp_servers")) {
+      if (urls.get(name) instanceof JsonArray addresses) {
+        settings.add(name, addresses);
+      }
+    }
     return settings;
   }
 
@@ -277,20 +266,16 @@ final class CertificateAuthorities implements Items {
 
   /** Converts a role to the form of the API, which has other names and seconds. */
   private static JsonObject role(JsonObject stored) {
-    Map<String, String> names = new HashMap<>();
-    names.put("extended_key_usage_list", "ext_key_usage");
-    names.put("issuer", "issuer_ref");
+    Map<String, String> names =
+        Map.of("extended_key_usage_list", "ext_key_usage", "issuer", "issuer_ref");
     JsonObject role = new JsonObject();
-    stored
-        .asMap()
-        .forEach((name, value) -> {
-          if (name.endsWith("_duration")) {
-            role.addProperty(
-                name.replaceFirst("(ttl)_duration$", "$1"), value.getAsLong() / 1_000_000_000);
-          } else if (!name.matches("(max_)?ttl")) {
-            role.add(names.getOrDefault(name, name.replaceFirst("_list$", "")), value);
-          }
-        });
+    for (String name : stored.keySet()) {
+      if (name.endsWith("_duration")) {
+        role.add(name.replaceFirst("(ttl)_duration$", "$1"), Mount.seconds(stored.get(name)));
+      } else if (!name.matches("(max_)?ttl")) {
+        role.add(names.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
+      }
+    }
     return role;
   }
 

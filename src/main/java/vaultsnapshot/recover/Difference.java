@@ -38,4 +38,9 @@ record Difference(State state, int present, List<String> remarks) {
   static Difference ofSettings(List<String> changes) {
     return changes.isEmpty() ? SAME : new Difference(State.DIFFERENT, 0, changes);
   }
+
+  /** Returns the item's line in the plan. */
+  String describe(String path) {
+    return remarks.isEmpty() ? path : path + ": " + String.join(", ", remarks);
+  }
 }

@@ -1,7 +1,6 @@
 package vaultsnapshot.recover;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +58,7 @@ final class LiveSecret {
     if (value.isPresent() && isSame(value.get(), wanted.value())) {
       return Difference.ofSettings(changes);
     }
-    Optional<Advice> advice = named ? adviceFor(wanted) : Optional.empty();
+    Optional<Advice> advice = named ? versionOf(wanted).flatMap(this::adviceFor) : Optional.empty();
     if (advice.isPresent()) {
       return Difference.because(advice.get().text());
     }
@@ -115,10 +114,8 @@ final class LiveSecret {
 
   private List<String> changedSettings(KvSecret wanted) {
     JsonObject live = metadata.orElse(NEW_METADATA).deepCopy();
-    if (live.get("custom_metadata") instanceof JsonNull) {
-      live.add("custom_metadata", new JsonObject());
-    }
-    return Settings.changes(wanted.settings(), live);
+    live.add("custom_metadata", Json.objectOrEmpty(live, "custom_metadata"));
+    return EngineSettings.changes(wanted.settings(), live);
   }
 
   /** Names the fields, because their values are secret. */
@@ -168,10 +165,6 @@ final class LiveSecret {
         .isPresent();
   }
 
-  private Optional<Advice> adviceFor(KvSecret wanted) {
-    return versionOf(wanted).flatMap(this::adviceFor);
-  }
-
   /** Returns how to make a version current that Vault still has, or nothing if it is destroyed. */
   private Optional<Advice> adviceFor(long version) {
     if (versions.isDestroyed(version)) {
@@ -199,30 +192,23 @@ final class LiveSecret {
       return;
     }
     // The settings come first, because they limit how long the new version stays.
-    Optional<VaultException> refused =
-        changedSettings(wanted).isEmpty() ? Optional.empty() : writeSettings(wanted.settings());
+    Optional<VaultException> refused = Optional.empty();
+    if (!changedSettings(wanted).isEmpty()) {
+      try {
+        api.write(engine.apiPath(path, "metadata"), wanted.settings(), wanted.settings());
+      } catch (VaultException failure) {
+        refused = Optional.of(failure);
+      }
+    }
     if (!readValue(wanted).filter(live -> isSame(live, wanted.value())).isPresent()) {
-      JsonObject options = new JsonObject();
-      options.addProperty("cas", versions.current());
-      JsonObject body = new JsonObject();
-      body.add("options", options);
-      body.add("data", wanted.value());
+      JsonObject options = Json.of("cas", versions.current());
+      JsonObject body = Json.of("options", options, "data", wanted.value());
       api.write(engine.apiPath(path, "data"), body, wanted.data());
     }
     if (refused.isPresent()) {
       throw new ExplainedException(
           "It has its value again, but not its custom metadata and settings: "
               + refused.get().getMessage());
-    }
-  }
-
-  private Optional<VaultException> writeSettings(JsonObject settings)
-      throws IOException, InterruptedException {
-    try {
-      api.write(engine.apiPath(path, "metadata"), settings, settings);
-      return Optional.empty();
-    } catch (VaultException refused) {
-      return Optional.of(refused);
     }
   }
 

@@ -12,33 +12,14 @@ import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.Polling;
 
-/** A secrets engine of a snapshot that the live cluster no longer has. */
-final class MissingEngine {
+/**
+ * A secrets engine of a snapshot that the live cluster no longer has.
+ *
+ * @param path where to enable it again, with a slash at its end
+ * @param lost what can't be recovered of it, or an empty text
+ */
+record MissingEngine(DataApi api, Mount engine, String path, String lost) {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
-
-  private final DataApi api;
-  private final Mount engine;
-  private final String path;
-  private final String lost;
-
-  /**
-   * @param path where to enable it again, with a slash at its end
-   * @param lost what can't be recovered of it, or an empty text
-   */
-  MissingEngine(DataApi api, Mount engine, String path, String lost) {
-    this.api = api;
-    this.engine = engine;
-    this.path = path;
-    this.lost = lost;
-  }
-
-  String path() {
-    return path;
-  }
-
-  String lost() {
-    return lost;
-  }
 
   /** Returns the command that enables it. */
   String command() {
@@ -62,13 +43,16 @@ final class MissingEngine {
 
   /** Enables it with its old settings, and waits until it can be used. */
   void enable() throws IOException, InterruptedException {
-    JsonObject body = new JsonObject();
-    body.addProperty("type", engine.type());
-    body.addProperty("description", Json.text(engine.description(), "description").orElse(""));
-    JsonObject options = new JsonObject();
-    version().ifPresent(number -> options.addProperty("version", number));
-    body.add("options", options);
-    body.add("config", engine.settings());
+    JsonObject body =
+        Json.of(
+            "type",
+            engine.type(),
+            "description",
+            Json.text(engine.description(), "description").orElse(""),
+            "options",
+            Json.of("version", version()),
+            "config",
+            engine.settings());
     for (String name : List.of("local", "seal_wrap", "external_entropy_access")) {
       Json.flag(engine.description(), name).ifPresent(on -> body.addProperty(name, on));
     }

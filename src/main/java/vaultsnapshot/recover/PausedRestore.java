@@ -1,18 +1,17 @@
 package vaultsnapshot.recover;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 import vaultsnapshot.contents.MountMerge;
 import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.restore.Restore;
 import vaultsnapshot.restore.TargetCluster;
@@ -122,19 +121,10 @@ public final class PausedRestore {
     Thread.sleep(SETTLING);
     // Each attempt needs a new mark, because its snapshot contains the previous one.
     Restore restore = new Restore(cluster, target, report);
-    try (FreshSnapshot fresh = FreshSnapshot.take(cluster, temporaryFolder);
-        OpenSnapshot paused = fresh.read().unsealWith(keys);
-        StagedFile merged = StagedFile.createIn(temporaryFolder);
-        FileChannel file =
-            FileChannel.open(
-                backup, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-      merge.writeBackup(paused, Channels.newOutputStream(file));
-      file.force(true);
-      merge.writeMerged(paused, merged, merged::open);
+    try (StagedFile merged = StagedFile.createIn(temporaryFolder)) {
+      long raftIndex = takeSnapshot(merge, keys, backup, merged);
       restore.apply(
-          () -> new CheckedUpload(merged, fresh.raftIndex(), despiteWrites),
-          merged.sizeBytes(),
-          false);
+          () -> new CheckedUpload(merged, raftIndex, despiteWrites), merged.sizeBytes(), false);
       restore.requireActiveNode();
       return true;
     } catch (OtherWriteException refused) {
@@ -143,6 +133,23 @@ public final class PausedRestore {
       throw new InterruptedException();
     } finally {
       effect = restore.effect();
+    }
+  }
+
+  /**
+   * Writes the backup and the merged snapshot. Returns the last write that they certainly contain.
+   */
+  private long takeSnapshot(MountMerge merge, OpenSnapshot keys, Path backup, StagedFile merged)
+      throws IOException, InterruptedException {
+    try (StagedFile fresh = StagedFile.createIn(temporaryFolder)) {
+      long raftIndex = cluster.downloadTo(fresh, _ -> {}).meta().index();
+      try (OpenSnapshot paused = new SealedSnapshot(fresh::open).unsealWith(keys);
+          FileOutputStream file = new FileOutputStream(backup.toFile())) {
+        merge.writeBackup(paused, file);
+        file.getFD().sync();
+        merge.writeMerged(paused, merged, merged::open);
+      }
+      return raftIndex;
     }
   }
 
@@ -191,11 +198,8 @@ public final class PausedRestore {
       if (left <= RaftApi.END_BYTES) {
         checkWrites();
       }
-      int count =
-          in.read(
-              buffer,
-              offset,
-              left > RaftApi.END_BYTES ? (int) Math.min(left - RaftApi.END_BYTES, length) : length);
+      long allowed = left > RaftApi.END_BYTES ? left - RaftApi.END_BYTES : length;
+      int count = in.read(buffer, offset, (int) Math.min(allowed, length));
       left -= Math.max(count, 0);
       return count;
     }

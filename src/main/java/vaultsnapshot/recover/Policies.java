@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.tasks.Receiver;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
 
 /**
@@ -40,7 +41,7 @@ record Policies(DataApi api, Map<String, JsonObject> policies) implements Items 
             new Item(
                 PATH + policy.getKey(),
                 target -> compare(target, text),
-                target -> write(target, text)));
+                target -> api.write(target, Json.of("policy", text))));
       }
     }
   }
@@ -54,12 +55,6 @@ record Policies(DataApi api, Map<String, JsonObject> policies) implements Items 
                 : new Difference(
                     Difference.State.LOSES_VALUE, live.hashCode(), List.of("change the text")))
         .orElse(Difference.MISSING);
-  }
-
-  private void write(String target, String text) throws IOException, InterruptedException {
-    JsonObject body = new JsonObject();
-    body.addProperty("policy", text);
-    api.write(target, body);
   }
 
   /** Leaves out the cluster's data. */

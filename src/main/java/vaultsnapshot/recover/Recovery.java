@@ -247,13 +247,7 @@ public final class Recovery {
     List<String> lines =
         differences.entrySet().stream()
             .filter(entry -> (entry.getValue().state() == State.MISSING) == missing)
-            .map(entry -> {
-              List<String> remarks = entry.getValue().remarks();
-              return "  "
-                  + Printable.line(
-                      entry.getKey()
-                          + (remarks.isEmpty() ? "" : ": " + String.join(", ", remarks)));
-            })
+            .map(entry -> "  " + Printable.line(entry.getValue().describe(entry.getKey())))
             .toList();
     if (!lines.isEmpty()) {
       text.append("%s: %d\n%s\n".formatted(title, lines.size(), String.join("\n", lines)));

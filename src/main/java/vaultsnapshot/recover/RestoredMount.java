@@ -7,6 +7,7 @@ import java.util.List;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.restore.PluginCatalog;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.http.VaultException;
@@ -36,8 +37,7 @@ public final class RestoredMount {
   public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
     try {
       // Standbys of OpenBao notice a mount only when its entry is written.
-      JsonObject unchanged = new JsonObject();
-      unchanged.add("description", mount.description().get("description"));
+      JsonObject unchanged = Json.of("description", mount.description().get("description"));
       api.write("sys/mounts/" + mount.path() + "tune", unchanged);
       return mount.type().equals("database") ? connect(api, mount.path()) : List.of();
     } catch (VaultException failure) {

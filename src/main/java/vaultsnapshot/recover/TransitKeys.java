@@ -4,12 +4,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.archive.Sha256;
+import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.TransitBackups;
 import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.text.Json;
@@ -54,7 +54,7 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
       return Difference.MISSING;
     }
     return hasVersionsOf(target, live.get(), backup.getAsJsonObject("policy"))
-        ? Difference.ofSettings(Settings.changes(settings(backup), live.get()))
+        ? Difference.ofSettings(EngineSettings.changes(settings(backup), live.get()))
         : Difference.because(
             "Vault has another key with this name, and never replaces keys. To recover the old one under another name, add --to with a new path.");
   }
@@ -70,20 +70,15 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
   private boolean acceptsHmac(String target, JsonObject policy)
       throws IOException, InterruptedException {
     String version = policy.get("latest_version").getAsString();
-    byte[] key =
-        Base64.getDecoder()
-            .decode(
-                Json.text(policy.getAsJsonObject("keys").getAsJsonObject(version), "key")
-                    .orElse(""));
+    JsonObject newest = policy.getAsJsonObject("keys").getAsJsonObject(version);
+    byte[] key = Base64.getDecoder().decode(Json.text(newest, "key").orElse(""));
     if (key.length == 0) {
       return false;
     }
     byte[] input = "vault-snapshot".getBytes(StandardCharsets.UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
-    JsonObject body = new JsonObject();
-    body.addProperty("input", base64.encodeToString(input));
-    body.addProperty(
-        "hmac", "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input)));
+    String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
+    JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
     JsonObject answer = api.write(target.replaceFirst("keys/([^/]+)$", "verify/$1"), body, body);
     return Json.flag(answer, "valid").orElse(false);
   }
@@ -101,10 +96,7 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
     JsonObject settings = new JsonObject();
     JsonObject policy = backup.getAsJsonObject("policy");
     SETTINGS.stream().filter(policy::has).forEach(name -> settings.add(name, policy.get(name)));
-    // Vault stores nanoseconds, and expects seconds.
-    Json.wholeNumber(settings, "auto_rotate_period")
-        .ifPresent(period ->
-            settings.addProperty("auto_rotate_period", Duration.ofNanos(period).toSeconds()));
+    settings.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
     return settings;
   }
 
@@ -113,10 +105,8 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
       api.write(target + "/config", settings(backup));
       return;
     }
-    JsonObject body = new JsonObject();
-    body.addProperty(
-        "backup",
-        Base64.getEncoder().encodeToString(backup.toString().getBytes(StandardCharsets.UTF_8)));
+    byte[] json = backup.toString().getBytes(StandardCharsets.UTF_8);
+    JsonObject body = Json.of("backup", Base64.getEncoder().encodeToString(json));
     api.write(target.replaceFirst("keys/([^/]+)$", "restore/$1"), body, body);
   }
 

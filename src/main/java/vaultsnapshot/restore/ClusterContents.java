@@ -1,7 +1,5 @@
 package vaultsnapshot.restore;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,9 +85,6 @@ public record ClusterContents(
   }
 
   private static List<String> keys(Optional<JsonObject> list) {
-    return list.map(data -> data.get("keys")).filter(JsonArray.class::isInstance).stream()
-        .flatMap(keys -> keys.getAsJsonArray().asList().stream())
-        .map(JsonElement::getAsString)
-        .toList();
+    return list.map(data -> Json.texts(data, "keys")).orElse(List.of());
   }
 }

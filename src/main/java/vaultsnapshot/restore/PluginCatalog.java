@@ -1,9 +1,8 @@
 package vaultsnapshot.restore;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.util.Optional;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.VaultSession;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
@@ -27,8 +26,6 @@ public final class PluginCatalog {
   /** Returns whether it has a plugin such as {@code auth/ldap}. An unknown catalog has all. */
   public boolean has(String plugin) {
     String[] kindAndName = plugin.split("/", 2);
-    return catalog.isEmpty()
-        || (catalog.get().get(kindAndName[0]) instanceof JsonArray names
-            && names.contains(new JsonPrimitive(kindAndName[1])));
+    return catalog.isEmpty() || Json.texts(catalog.get(), kindAndName[0]).contains(kindAndName[1]);
   }
 }

@@ -7,9 +7,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import vaultsnapshot.errors.ExplainedException;
 
@@ -46,7 +46,7 @@ final class ServerProcess implements AutoCloseable {
 
   private final Process watcher;
   private final Thread logReader;
-  private final Deque<String> endOfLog = new ArrayDeque<>();
+  private final Deque<String> endOfLog = new ConcurrentLinkedDeque<>();
 
   private ServerProcess(Process watcher) {
     this.watcher = watcher;
@@ -75,11 +75,9 @@ final class ServerProcess implements AutoCloseable {
   private void readLog() {
     try (BufferedReader log = watcher.inputReader(StandardCharsets.UTF_8)) {
       for (String line = log.readLine(); line != null; line = log.readLine()) {
-        synchronized (endOfLog) {
-          endOfLog.add(line);
-          if (endOfLog.size() > LOG_LINES) {
-            endOfLog.remove();
-          }
+        endOfLog.add(line);
+        if (endOfLog.size() > LOG_LINES) {
+          endOfLog.remove();
         }
       }
     } catch (IOException closed) {
@@ -89,9 +87,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Returns the last lines of the log. */
   String endOfLog() {
-    synchronized (endOfLog) {
-      return String.join("\n", endOfLog);
-    }
+    return String.join("\n", endOfLog);
   }
 
   /**

@@ -1,7 +1,5 @@
 package vaultsnapshot.restore;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -129,23 +127,16 @@ public record TargetCluster(
                 VaultAddressParser.isLoopback(reached) || !VaultAddressParser.isLoopback(own))
             .orElse(reached);
     Map<String, URI> known = new HashMap<>();
-    cluster.read(VaultOperation.NODES).map(data -> data.get("nodes")).stream()
-        .filter(JsonArray.class::isInstance)
-        .flatMap(nodes -> nodes.getAsJsonArray().asList().stream())
-        .map(JsonElement::getAsJsonObject)
-        .forEach(node ->
-            address(node, "api_address")
-                .ifPresent(api ->
-                    address(node, "cluster_address")
-                        .ifPresent(raft -> known.put(raft.getRawAuthority(), api))));
-    return Stream.concat(
-            peers.stream()
-                .filter(peer -> !peer.leader())
-                .map(peer ->
-                    Optional.ofNullable(known.get(peer.address()))
-                        .orElseGet(() -> withHostOf(peer, active))),
-            Stream.of(active))
-        .toList();
+    JsonObject nodes = cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new);
+    for (JsonObject node : Json.objects(nodes, "nodes")) {
+      Optional<String> raft = address(node, "cluster_address").map(URI::getRawAuthority);
+      address(node, "api_address").ifPresent(api -> known.put(raft.orElse(""), api));
+    }
+    Stream<URI> standbys =
+        peers.stream()
+            .filter(peer -> !peer.leader())
+            .map(peer -> known.computeIfAbsent(peer.address(), _ -> withHostOf(peer, active)));
+    return Stream.concat(standbys, Stream.of(active)).toList();
   }
 
   private static Optional<URI> address(JsonObject node, String name) {

@@ -1,7 +1,6 @@
 package vaultsnapshot.restore;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +24,7 @@ import vaultsnapshot.contents.SnapshotRewriter;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.errors.Problems;
 import vaultsnapshot.tasks.Task;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.Polling;
 import vaultsnapshot.vault.SnapshotDownload;
 import vaultsnapshot.vault.SystemApi.InitialKeys;
@@ -44,15 +44,15 @@ public final class TemporaryServer implements AutoCloseable {
   private static final double MB = 1_000_000;
 
   private final Path folder;
-  private final URI address;
+
   private final ServerProcess process;
   private final InitialKeys keys;
   private final VaultSession session;
 
   private TemporaryServer(
-      Path folder, URI address, ServerProcess process, InitialKeys keys, VaultSession session) {
+      Path folder, ServerProcess process, InitialKeys keys, VaultSession session) {
     this.folder = folder;
-    this.address = address;
+
     this.process = process;
     this.keys = keys;
     this.session = session;
@@ -88,12 +88,8 @@ public final class TemporaryServer implements AutoCloseable {
             "Another server answers at %s, so the snapshot wasn't sent. Run the command again."
                 .formatted(address));
       }
-      return new TemporaryServer(
-          folder,
-          address,
-          process,
-          keys,
-          vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken())));
+      VaultSession session = vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken()));
+      return new TemporaryServer(folder, process, keys, session);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       vault.close();
       process.close();
@@ -110,30 +106,30 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   private static JsonObject configuration(Path folder, List<Integer> ports, boolean openBao) {
+    String clients = "127.0.0.1:" + ports.getFirst();
+    String nodes = "127.0.0.1:" + ports.getLast();
+    JsonObject raft =
+        Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
+    JsonObject listener =
+        Json.of("address", clients, "cluster_address", nodes, "tls_disable", true);
     // By default, servers stop reading a snapshot after 30 s.
+    listener.addProperty("http_read_timeout", "24h");
     JsonObject json =
-        JsonParser.parseString(
-                """
-                {
-                  "storage": {"raft": {"node_id": "temporary", "performance_multiplier": "1"}},
-                  "listener": [{"tcp": {
-                    "address": "127.0.0.1:%1$d",
-                    "cluster_address": "127.0.0.1:%2$d",
-                    "tls_disable": true,
-                    "http_read_timeout": "24h"
-                  }}],
-                  "api_addr": "http://127.0.0.1:%1$d",
-                  "cluster_addr": "https://127.0.0.1:%2$d",
-                  "default_max_request_duration": "24h",
-                  "log_level": "error",
-                  "ui": true
-                }
-                """
-                    .formatted(ports.getFirst(), ports.getLast()))
-            .getAsJsonObject();
-    json.getAsJsonObject("storage")
-        .getAsJsonObject("raft")
-        .addProperty("path", folder.resolve("data").toString());
+        Json.of(
+            "storage",
+            Json.of("raft", raft),
+            "listener",
+            List.of(Json.of("tcp", listener)),
+            "api_addr",
+            "http://" + clients,
+            "cluster_addr",
+            "https://" + nodes,
+            "default_max_request_duration",
+            "24h",
+            "log_level",
+            "error",
+            "ui",
+            true);
     if (!openBao) {
       // Vault needs a permission to lock memory. OpenBao never does.
       json.addProperty("disable_mlock", true);
@@ -198,7 +194,7 @@ public final class TemporaryServer implements AutoCloseable {
 
   /** Returns the address for clients on this machine. */
   public URI address() {
-    return address;
+    return session.node().address();
   }
 
   /** Returns a root token. */
@@ -208,7 +204,7 @@ public final class TemporaryServer implements AutoCloseable {
 
   /** Returns whether the server's program includes a web page. */
   public boolean hasWebPage(Instant deadline) throws IOException, InterruptedException {
-    return session.vault().until(deadline).hasWebPage(address);
+    return session.vault().until(deadline).hasWebPage(address());
   }
 
   /** Waits until the server ends by itself, which it only does after an error. */

@@ -28,7 +28,7 @@ import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.text.Printable;
 
 /** Opens a cluster's catalog for a command, and closes its S3 client. */
-public final class CatalogConnection implements AutoCloseable {
+public record CatalogConnection(StorageSettings settings, S3Client s3) implements AutoCloseable {
   private static final String SCHEME = "s3://";
 
   private static final Pattern ADDRESS =
@@ -39,16 +39,6 @@ public final class CatalogConnection implements AutoCloseable {
   private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}.*";
 
   private static final int MAX_EXAMPLES = 3;
-
-  private final StorageSettings settings;
-  private final S3Client s3;
-  private final SnapshotCatalog catalog;
-
-  private CatalogConnection(StorageSettings settings) {
-    this.settings = settings;
-    this.s3 = S3Clients.build(settings);
-    this.catalog = new SnapshotCatalog(new Bucket(s3, settings, Deadlines.lookUp()));
-  }
 
   /** Opens the bucket and cluster that the variables name, or else the bucket's only cluster. */
   public static CatalogConnection open(CommandContext context)
@@ -157,7 +147,7 @@ public final class CatalogConnection implements AutoCloseable {
     StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
     environment.problems().throwIfAny("Settings");
     requireRegion();
-    return new CatalogConnection(settings);
+    return new CatalogConnection(settings, S3Clients.build(settings));
   }
 
   /** Whether {@code text} has the form {@code s3://BUCKET/CLUSTER/SNAPSHOT}. */
@@ -165,15 +155,11 @@ public final class CatalogConnection implements AutoCloseable {
     return text.startsWith(SCHEME);
   }
 
-  public StorageSettings settings() {
-    return settings;
-  }
-
   /**
    * Returns the catalog with a new deadline, because time passes while the user reads a question.
    */
   public SnapshotCatalog catalog() {
-    return catalog.until(Deadlines.lookUp());
+    return new SnapshotCatalog(new Bucket(s3, settings, Deadlines.lookUp()));
   }
 
   /** Returns the message for a search without results. */
@@ -212,7 +198,7 @@ public final class CatalogConnection implements AutoCloseable {
   /** Returns the snapshot's name from its name, key or address. */
   public SnapshotName name(String text) throws InvalidInputException {
     String key = isAddress(text) ? text.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : text;
-    return catalog.name(key).orElseThrow(() -> unknownSnapshot(text));
+    return catalog().name(key).orElseThrow(() -> unknownSnapshot(text));
   }
 
   private static InvalidInputException unknownSnapshot(String text) {

@@ -9,17 +9,8 @@ import vaultsnapshot.terminal.CommandContext;
  * Searches older snapshots for data that a newer one doesn't have. It reads all of them until one
  * has the data, because the data may have existed only for a short time.
  */
-public final class OlderSnapshots {
+public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newestFirst) {
   private static final int MB = 1_000_000;
-
-  private final CommandContext context;
-  private final List<ListedSnapshot> newestFirst;
-
-  /** Creates a search in these snapshots. */
-  OlderSnapshots(CommandContext context, List<ListedSnapshot> newestFirst) {
-    this.context = context;
-    this.newestFirst = newestFirst;
-  }
 
   /** Lists the snapshots before one that comes from the bucket. */
   public static OlderSnapshots before(CommandContext context, String location)
@@ -57,9 +48,9 @@ public final class OlderSnapshots {
     for (int i = 0; i < newestFirst.size(); i++) {
       ListedSnapshot snapshot = newestFirst.get(i);
       String key = snapshot.name().key();
-      context.err().println("Searching snapshot %d of %d.".formatted(i + 1, newestFirst.size()));
+      context.note("Searching snapshot %d of %d.".formatted(i + 1, newestFirst.size()));
       if (snapshot.isArchived()) {
-        context.err().println("Not searched: %s is archived in S3.".formatted(key));
+        context.note("Not searched: %s is archived in S3.".formatted(key));
       } else if (reader.read(key)) {
         return;
       }

@@ -30,14 +30,11 @@ public interface SelectedSnapshot extends AutoCloseable {
   long sizeBytes();
 
   /** Returns the time when it was taken, or nothing for a damaged file. */
-  default Optional<Instant> takenAt() {
+  default Optional<Instant> takenAt() throws InterruptedException {
     try (InputStream in = open(Deadlines.lookUp());
         ArchiveReader archive = new ArchiveReader(in)) {
       return Optional.of(archive.time());
     } catch (IOException damaged) {
-      return Optional.empty();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
       return Optional.empty();
     }
   }
@@ -56,42 +53,29 @@ public interface SelectedSnapshot extends AutoCloseable {
   InputStream open(Instant deadline) throws IOException, InterruptedException;
 
   /**
-   * Reads and checks the complete snapshot.
+   * Checks the complete snapshot and passes its entries to {@code onEntry}.
    *
    * @throws vaultsnapshot.archive.DamagedArchiveException if it is damaged
-   */
-  default VerifiedSnapshot verify(CommandContext context) throws IOException, InterruptedException {
-    return verify(context, (key, value) -> {});
-  }
-
-  /**
-   * Checks the snapshot and passes its entries to {@code onEntry}, like {@link ArchiveVerifier}.
    */
   default VerifiedSnapshot verify(CommandContext context, BiConsumer<String, byte[]> onEntry)
       throws IOException, InterruptedException {
     return read(OutputStream.nullOutputStream(), onEntry, "Verifying", context);
   }
 
-  /** Copies the snapshot and verifies it at the same time. */
-  default VerifiedSnapshot copyTo(OutputStream copy, String stage, CommandContext context)
-      throws IOException, InterruptedException {
-    return read(copy, (key, value) -> {}, stage, context);
-  }
-
-  private VerifiedSnapshot read(
+  /** Like {@link #verify}, and copies the snapshot at the same time. */
+  default VerifiedSnapshot read(
       OutputStream copy, BiConsumer<String, byte[]> onEntry, String stage, CommandContext context)
       throws IOException, InterruptedException {
-    ProgressLine progress = new ProgressLine(context);
+
     Instant deadline = Deadlines.transfer();
-    try (InputStream stream = open(deadline)) {
+    try (ProgressLine progress = new ProgressLine(context);
+        InputStream stream = open(deadline)) {
       InputStream withProgress =
           new ProgressInputStream(stream, progress.forStage(stage, sizeBytes()));
       return BoundedCall.run(
           () -> ArchiveVerifier.verify(new CopyingInputStream(withProgress, copy), onEntry),
           deadline,
           () -> endRead(stream));
-    } finally {
-      progress.clear();
     }
   }
 

@@ -16,16 +16,13 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
   /** Selects the current version. */
   public static SnapshotInBucket select(CatalogConnection store, String key)
       throws IOException, InterruptedException {
-    BucketObject version =
-        store
-            .catalog()
-            .bucket()
-            .head(key)
-            .orElseThrow(() ->
-                new ExplainedException(
-                    "%s doesn't exist. To see all snapshots, run 'vault-snapshot list'."
-                        .formatted(store.settings().location(key))));
-    return new SnapshotInBucket(store, version);
+    Optional<BucketObject> version = store.catalog().bucket().head(key);
+    if (version.isEmpty()) {
+      throw new ExplainedException(
+          "%s doesn't exist. To see all snapshots, run 'vault-snapshot list'."
+              .formatted(store.settings().location(key)));
+    }
+    return new SnapshotInBucket(store, version.get());
   }
 
   @Override
@@ -44,10 +41,9 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
   }
 
   @Override
-  public Optional<Instant> takenAt() {
-    return name()
-        .map(name -> ObjectMetadata.takenAt(name, version))
-        .or(SelectedSnapshot.super::takenAt);
+  public Optional<Instant> takenAt() throws InterruptedException {
+    Optional<Instant> stored = name().map(name -> ObjectMetadata.takenAt(name, version));
+    return stored.isPresent() ? stored : SelectedSnapshot.super.takenAt();
   }
 
   /** Snapshots of other tools have none. */

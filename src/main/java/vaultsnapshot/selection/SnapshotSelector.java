@@ -17,8 +17,6 @@ public final class SnapshotSelector {
 
   public static final String NEWEST = "newest";
 
-  public static final String BEFORE_RESTORE = NewestSnapshot.BEFORE_RESTORE;
-
   private SnapshotSelector() {}
 
   /** Selects a snapshot. The caller closes it. */
@@ -42,7 +40,7 @@ public final class SnapshotSelector {
       return store.name(argument);
     }
     Optional<SnapshotName> newest =
-        new NewestSnapshot(store.catalog(), context.err()::println).find(until.get());
+        new NewestSnapshot(store.catalog(), context::note).find(until.get());
     if (newest.isEmpty()) {
       throw new ExplainedException(store.notFound());
     }

@@ -3,6 +3,7 @@ package vaultsnapshot.selection;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
@@ -22,27 +23,15 @@ public final class SnapshotUnsealer {
   /** Decrypts a snapshot. The caller closes it. */
   public static OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
       throws IOException, InterruptedException {
-    return unseal(context, snapshot, "unseal key");
+    return unseal(context, snapshot, "unseal key", List.of());
   }
 
   /**
    * Decrypts a snapshot. The caller closes it.
    *
    * @param keyName what to ask for, such as {@code unseal key}
+   * @param known the keys that opened another snapshot. They are tried first
    */
-  public static OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot, String keyName)
-      throws IOException, InterruptedException {
-    return switch (snapshot.sealType()) {
-      case "shamir", "static" -> unsealWithTypedKeys(context, snapshot, keyName);
-      case "awskms" -> snapshot.unseal(new KmsSealKey(context.err()));
-      default ->
-          throw new ExplainedException(
-              "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
-                  .formatted(snapshot.sealType()));
-    };
-  }
-
-  /** Like {@link #unseal}, but first tries the keys that opened another snapshot. */
   public static OpenSnapshot unseal(
       CommandContext context, SealedSnapshot snapshot, String keyName, List<byte[]> known)
       throws IOException, InterruptedException {
@@ -53,7 +42,14 @@ public final class SnapshotUnsealer {
         // The user enters them.
       }
     }
-    return unseal(context, snapshot, keyName);
+    return switch (snapshot.sealType()) {
+      case "shamir", "static" -> unsealWithTypedKeys(context, snapshot, keyName);
+      case "awskms" -> snapshot.unseal(new KmsSealKey(context.err()));
+      default ->
+          throw new ExplainedException(
+              "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
+                  .formatted(snapshot.sealType()));
+    };
   }
 
   private static OpenSnapshot unsealWithTypedKeys(
@@ -83,7 +79,7 @@ public final class SnapshotUnsealer {
                     .formatted(line, problem.get().replaceFirst("[.]$", ""));
           }
           if (terminal) {
-            context.err().println("This can't be used as the next key. " + problem.get());
+            context.note("This can't be used as the next key. " + problem.get());
           }
         } else if (keys.areEnough()) {
           try {
@@ -97,7 +93,7 @@ public final class SnapshotUnsealer {
               throw new ExplainedException(
                   message.replaceFirst("[.]$", "") + unreadable + ".", wrong);
             }
-            context.err().println(message);
+            context.note(message);
           }
         }
       }
@@ -117,11 +113,6 @@ public final class SnapshotUnsealer {
 
   /** Returns whether the line is empty or has only blanks, a byte order mark or the like. */
   private static boolean isBlank(byte[] line) {
-    for (byte next : line) {
-      if (next > ' ') {
-        return false;
-      }
-    }
-    return true;
+    return IntStream.range(0, line.length).allMatch(i -> line[i] <= ' ');
   }
 }

@@ -1,6 +1,5 @@
 package vaultsnapshot.selection;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -14,19 +13,15 @@ import vaultsnapshot.terminal.ProgressLine;
 /** A verified copy of a snapshot in a temporary file. Closing it deletes the file. */
 public final class TemporarySnapshot implements AutoCloseable {
   private final StagedFile file;
-  private final String location;
-  private final Optional<String> clusterId;
-  private final long sizeBytes;
+  private final SelectedSnapshot original;
   private final ProgressLine progress;
 
   /** Whether counted entries show the progress instead of bytes. */
   private boolean counts;
 
-  private TemporarySnapshot(StagedFile file, SelectedSnapshot copied, ProgressLine progress) {
+  private TemporarySnapshot(StagedFile file, SelectedSnapshot original, ProgressLine progress) {
     this.file = file;
-    this.location = copied.location();
-    this.clusterId = copied.clusterId();
-    this.sizeBytes = copied.sizeBytes();
+    this.original = original;
     this.progress = progress;
   }
 
@@ -34,7 +29,7 @@ public final class TemporarySnapshot implements AutoCloseable {
   public static TemporarySnapshot fetch(CommandContext context, String argument)
       throws IOException, InterruptedException {
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
-      context.err().println("Snapshot: " + selected.location());
+      context.note("Snapshot: " + selected.location());
       return copy(context, selected);
     }
   }
@@ -45,7 +40,7 @@ public final class TemporarySnapshot implements AutoCloseable {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     try {
       file.requireSpace(selected.sizeBytes());
-      selected.copyTo(file, "Reading", context);
+      selected.read(file, (_, _) -> {}, "Reading", context);
       return new TemporarySnapshot(file, selected, new ProgressLine(context));
     } catch (IOException | InterruptedException failure) {
       file.close();
@@ -55,7 +50,7 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Returns the path or address of the original. */
   public String location() {
-    return location;
+    return original.location();
   }
 
   /** Reads the seal, which needs no key. */
@@ -65,14 +60,13 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */
   public boolean isFrom(Optional<String> cluster) {
-    return clusterId.isPresent() && clusterId.equals(cluster);
+    return cluster.isPresent() && cluster.equals(original.clusterId());
   }
 
   /** Reads the snapshot. Each later pass over it shows its progress too. */
   public SealedSnapshot read() throws IOException {
-    return new SealedSnapshot(() ->
-        new BufferedInputStream(
-            counts ? file.open() : progress.follow(file.open(), "Reading", sizeBytes)));
+    return new SealedSnapshot(
+        () -> counts ? file.open() : progress.follow(file.open(), "Reading", original.sizeBytes()));
   }
 
   /**
@@ -87,7 +81,7 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Removes the progress from the terminal. */
   public void endCount() {
-    progress.clear();
+    progress.close();
   }
 
   @Override

@@ -1,11 +1,13 @@
 package vaultsnapshot.terminal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Optional;
 import vaultsnapshot.config.Environment;
 import vaultsnapshot.config.VaultVariables;
 
@@ -21,6 +23,33 @@ public record CommandContext(
     PrintStream err,
     boolean terminal,
     InstantSource clock) {
+  /** Prints a line of the command's result. */
+  public void print(String line) {
+    out.println(line);
+  }
+
+  /** Prints a line about progress or a problem, to standard error. */
+  public void note(String line) {
+    err.println(line);
+  }
+
+  /**
+   * Prints a question and returns the answer without blanks.
+   *
+   * @param expected what the user should type, for the error message
+   */
+  public String ask(String question, String expected) throws IOException, InterruptedException {
+    StandardInput.discardUnread();
+    out.print(question);
+    out.flush();
+    return new String(StandardInput.readText(in, expected), UTF_8).replaceAll("\\s", "");
+  }
+
+  /** Returns the namespace for secrets. It is empty for the root namespace. */
+  public String namespace() {
+    return VaultVariables.namespace(environment());
+  }
+
   /** Returns the environment variables with an empty list of problems. */
   public Environment environment() {
     return VaultVariables.withBaoVariables(variables);
@@ -28,9 +57,7 @@ public record CommandContext(
 
   /** Returns the folder for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */
   public Path temporaryFolder() {
-    return Path.of(
-        Optional.ofNullable(variables.get("TMPDIR"))
-            .filter(folder -> !folder.isEmpty())
-            .orElseGet(() -> System.getProperty("java.io.tmpdir")));
+    String folder = variables.getOrDefault("TMPDIR", "");
+    return Path.of(folder.isEmpty() ? System.getProperty("java.io.tmpdir") : folder);
   }
 }

@@ -1,42 +1,32 @@
 package vaultsnapshot.terminal;
 
-import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /** Gives a command time to abort its upload and revoke its token after Ctrl-C. */
 public final class InterruptHandler {
-  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(25);
-
-  private volatile boolean commandEnded;
+  private static final int CLEANUP_SECONDS = 25;
 
   private InterruptHandler() {}
 
-  /** Makes Ctrl-C interrupt the current thread. */
-  public static InterruptHandler ofThisThread() {
-    InterruptHandler interruption = new InterruptHandler();
-    Thread command = Thread.currentThread();
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> interruption.interrupt(command), "interruption"));
-    return interruption;
-  }
-
-  /** Call this when the command has ended, before {@code System.exit}. */
-  public void commandEnded() {
-    commandEnded = true;
-  }
-
-  private void interrupt(Thread command) {
-    if (commandEnded) {
-      return;
-    }
-    command.interrupt();
-    long end = System.nanoTime() + CLEANUP_TIMEOUT.toNanos();
+  /** Runs a command that Ctrl-C interrupts, and returns its exit code. */
+  public static int run(IntSupplier command) {
+    Thread thread = Thread.currentThread();
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(thread, ended)));
     try {
-      // The command's thread stays alive: System.exit waits for this shutdown hook.
-      while (!commandEnded && command.isAlive() && System.nanoTime() < end) {
-        Thread.sleep(50);
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
+      return command.getAsInt();
+    } finally {
+      ended.complete(true);
+    }
+  }
+
+  /** The command's thread stays alive, because System.exit waits for this shutdown hook. */
+  private static void interrupt(Thread command, CompletableFuture<Boolean> ended) {
+    if (!ended.isDone()) {
+      command.interrupt();
+      ended.completeOnTimeout(false, CLEANUP_SECONDS, TimeUnit.SECONDS).join();
     }
   }
 }

@@ -18,7 +18,7 @@ import vaultsnapshot.stream.ProgressInputStream;
  * Prints the progress of long steps to standard error. On a terminal it updates one line every
  * second. Otherwise it prints a new line every 30 seconds.
  */
-public final class ProgressLine implements ProgressListener {
+public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FILE_INTERVAL = Duration.ofSeconds(30);
   private static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
@@ -42,7 +42,7 @@ public final class ProgressLine implements ProgressListener {
   public synchronized void reached(String stage, long bytes, Optional<Long> sizeBytes) {
     Instant now = clock.instant();
     if (bytes == 0) {
-      clear();
+      close();
       stageStart = now;
       lastPrint = now;
       return;
@@ -82,14 +82,15 @@ public final class ProgressLine implements ProgressListener {
     return new FilterInputStream(new ProgressInputStream(in, forStage(stage, sizeBytes))) {
       @Override
       public void close() throws IOException {
-        clear();
+        ProgressLine.this.close();
         in.close();
       }
     };
   }
 
-  /** Removes the line from the terminal. */
-  public synchronized void clear() {
+  /** Removes the line from the terminal. More progress shows it again. */
+  @Override
+  public synchronized void close() {
     if (visible) {
       err.writeBytes(CLEAR_LINE);
       err.flush();
@@ -103,7 +104,7 @@ public final class ProgressLine implements ProgressListener {
         new FilterOutputStream(err) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
-            clear();
+            ProgressLine.this.close();
             out.write(bytes, offset, length);
           }
         },
@@ -113,17 +114,15 @@ public final class ProgressLine implements ProgressListener {
 
   private static String describe(long bytes, Optional<Long> sizeBytes, Duration elapsed) {
     double rate = bytes / Math.max(elapsed.toMillis() / 1000.0, 0.001);
-    return sizeBytes
-        .map(size ->
-            String.format(
-                Locale.ROOT,
-                "%.0f of %.0f MB (%d %%), %.1f MB/s, %s left",
-                bytes / MB,
-                size / MB,
-                size == 0 ? 100 : bytes * 100 / size,
-                rate / MB,
-                format(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)))))
-        .orElseGet(() -> String.format(Locale.ROOT, "%.0f MB, %.1f MB/s", bytes / MB, rate / MB));
+    String speed = String.format(Locale.ROOT, "%.1f MB/s", rate / MB);
+    if (sizeBytes.isEmpty()) {
+      return Math.round(bytes / MB) + " MB, " + speed;
+    }
+    long size = sizeBytes.get();
+    long percent = size == 0 ? 100 : bytes * 100 / size;
+    String left = format(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)));
+    return "%s of %s MB (%s %%), %s, %s left"
+        .formatted(Math.round(bytes / MB), Math.round(size / MB), percent, speed, left);
   }
 
   private static String format(long seconds) {

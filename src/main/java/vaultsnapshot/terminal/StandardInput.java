@@ -3,7 +3,6 @@ package vaultsnapshot.terminal;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -50,16 +49,10 @@ public final class StandardInput {
   }
 
   /**
-   * Reads a line and removes its blanks.
+   * Reads a line.
    *
    * @param expected what the user should type, for the error message
    */
-  public static String readLine(InputStream input, String expected)
-      throws IOException, InterruptedException {
-    return new String(readText(input, expected), StandardCharsets.UTF_8).replaceAll("\\s", "");
-  }
-
-  /** Like {@link #readLine}, but keeps the blanks. */
   public static byte[] readText(InputStream input, String expected)
       throws IOException, InterruptedException {
     // An interrupt doesn't end a read of standard input, so another thread reads.

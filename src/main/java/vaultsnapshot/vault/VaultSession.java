@@ -1,10 +1,19 @@
 package vaultsnapshot.vault;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
+import vaultsnapshot.archive.ArchiveVerifier;
+import vaultsnapshot.archive.VerifiedSnapshot;
+import vaultsnapshot.stream.CopyingInputStream;
+import vaultsnapshot.stream.ProgressInputStream;
+import vaultsnapshot.tasks.BoundedCall;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.discovery.ActiveNode;
 import vaultsnapshot.vault.http.RequestSender;
@@ -77,6 +86,20 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     RequestSender sender = vault.sender();
     Duration stall = sender.settings().timeouts().stall();
     return sender.send(node.address(), request, open -> new SnapshotDownload(open, request, stall));
+  }
+
+  /**
+   * Downloads a snapshot and verifies it.
+   *
+   * @param onBytes receives the number of bytes so far
+   */
+  public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
+      throws IOException, InterruptedException {
+    try (SnapshotDownload download = download()) {
+      InputStream archive = new CopyingInputStream(new ProgressInputStream(download, onBytes), out);
+      return BoundedCall.run(
+          () -> ArchiveVerifier.verify(archive), vault.sender().deadline(), download::abort);
+    }
   }
 
   /** Reads how long the token will work. This uses up one of its uses if they are limited. */

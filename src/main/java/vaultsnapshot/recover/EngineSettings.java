@@ -10,12 +10,7 @@ import vaultsnapshot.contents.Mount;
 import vaultsnapshot.vault.DataApi;
 
 /** Compares and writes settings in the form that Vault's API uses. */
-final class Settings {
-  private final DataApi api;
-
-  Settings(DataApi api) {
-    this.api = api;
-  }
+record EngineSettings(DataApi api) {
 
   /** Names the settings that Vault has with another value. It lacks those of other versions. */
   static List<String> changes(JsonObject wanted, JsonObject live) {

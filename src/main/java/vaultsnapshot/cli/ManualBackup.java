@@ -1,0 +1,71 @@
+package vaultsnapshot.cli;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.backup.Backup;
+import vaultsnapshot.backup.BackupException;
+import vaultsnapshot.backup.RunDependencies;
+import vaultsnapshot.catalog.Receipt;
+import vaultsnapshot.catalog.SnapshotCatalog;
+import vaultsnapshot.config.BackupRequest;
+import vaultsnapshot.config.ClusterSecret;
+import vaultsnapshot.config.Environment;
+import vaultsnapshot.config.Settings;
+import vaultsnapshot.config.VaultVariables;
+import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.s3.Bucket;
+import vaultsnapshot.s3.PartBuffers;
+import vaultsnapshot.s3.S3Clients;
+import vaultsnapshot.selection.CatalogConnection;
+import vaultsnapshot.telemetry.Log;
+import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.terminal.Deadlines;
+import vaultsnapshot.terminal.ProgressLine;
+
+/** Takes a backup from the command line, with the user's own token and AWS credentials. */
+final class ManualBackup {
+  private ManualBackup() {}
+
+  /**
+   * Takes a backup now and stores it with {@code label} in its name.
+   *
+   * @param quiet whether to print no log lines to standard error
+   */
+  static Receipt take(CommandContext context, String label, boolean quiet)
+      throws InvalidInputException, BackupException, InterruptedException {
+    Environment environment = context.environment();
+    Settings settings = Settings.read(environment);
+    ClusterSecret secret = VaultVariables.read(environment);
+    environment.problems().throwIfAny("Settings");
+    CatalogConnection.requireRegion();
+    Instant deadline = Deadlines.transfer();
+    try (S3Client s3 = S3Clients.build(settings.storage());
+        ProgressLine progress = new ProgressLine(context)) {
+      PrintStream log =
+          quiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
+      RunDependencies dependencies =
+          new RunDependencies(
+              settings,
+              _ -> secret,
+              new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
+              PartBuffers.forHeap(),
+              Log.to(log, context.clock()),
+              progress,
+              context.clock(),
+              Thread::sleep,
+              context.temporaryFolder());
+      BackupRequest request =
+          new BackupRequest(
+              BackupRequest.Action.BACKUP,
+              context.clock().instant(),
+              Optional.empty(),
+              Optional.of(label),
+              UUID.randomUUID().toString());
+      return new Backup(dependencies).run(request, deadline, Deadlines.cleanUp(deadline));
+    }
+  }
+}
