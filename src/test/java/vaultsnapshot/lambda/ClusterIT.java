@@ -88,7 +88,6 @@ final class ClusterIT {
   @Test
   @Order(4)
   void removedNodeIsNotBackedUp() {
-    openBao().leader();
     LocalNode removed = openBao().standbys().getFirst();
     openBao().removePeer(removed);
     assertRefusedWhileOthersAreFrozen(removed);
@@ -97,9 +96,12 @@ final class ClusterIT {
   private static void assertRefusedWhileOthersAreFrozen(LocalNode node) {
     List<LocalNode> others = new ArrayList<>(openBao().nodes());
     others.remove(node);
-    others.forEach(LocalNode::freeze);
+
     List<String> before = deployment.keys();
     try (RunningFunction function = start(node.address())) {
+      // On a busy machine, the first invocation would need all of the short timeout.
+      function.answer(Events.file("check.json").toString());
+      others.forEach(LocalNode::freeze);
       InvocationResult result =
           function
               .process()

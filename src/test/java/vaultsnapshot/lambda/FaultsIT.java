@@ -78,6 +78,8 @@ final class FaultsIT {
     secret.addProperty("address", vault.address().toString());
     deployment = FunctionSetup.create(secret);
     function = startFunction();
+    // On a busy machine, the first invocation would need all of the short timeout.
+    function.invoke(Events.labelled("warm-up"), TIMEOUT).successBody();
   }
 
   private static FaultProxy proxy(URI server, LocalCa shown, SSLContext trust) {

@@ -142,7 +142,12 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until the cluster has a leader, and returns it. */
   public LocalNode leader() {
-    return Waiting.forValue("Cluster: a leader", LEADER_LIMIT, this::findLeader);
+    try {
+      return Waiting.forValue("Cluster: a leader", LEADER_LIMIT, this::findLeader);
+    } catch (TestServerException none) {
+      String logs = nodes.stream().map(LocalNode::endOfLog).collect(Collectors.joining("\n"));
+      throw new TestServerException(none.getMessage() + "\n" + logs, none);
+    }
   }
 
   /** Returns the leader's API with the root token. */

@@ -151,6 +151,10 @@ public final class LocalNode {
     process().awaitReady(READY_LIMIT, this::isUnsealed);
   }
 
+  String endOfLog() {
+    return id + ": " + process().endOfLog();
+  }
+
   private LocalProcess process() {
     return process.orElseThrow();
   }

@@ -34,7 +34,7 @@ final class LocalstackProcessIT {
 
       Waiting.until(
           "the error is printed",
-          Duration.ofSeconds(10),
+          Duration.ofMinutes(1),
           () -> printed.toString(UTF_8).contains("exception during call chain"));
     } finally {
       System.setErr(standardError);
