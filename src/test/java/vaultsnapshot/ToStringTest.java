@@ -10,6 +10,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.net.URI;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -24,6 +25,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.backup.RunDependencies;
 import vaultsnapshot.config.Secret;
@@ -149,6 +153,9 @@ final class ToStringTest {
   }
 
   private static Object sample(Type type) throws ReflectiveOperationException {
+    if (type instanceof TypeVariable<?>) {
+      return new Secret(CANARY);
+    }
     if (!(type instanceof ParameterizedType generic)) {
       return sample((Class<?>) type);
     }
@@ -178,6 +185,12 @@ final class ToStringTest {
     }
     if (type.equals(Secret.class)) {
       return new Secret(CANARY);
+    }
+    if (type.equals(HttpUriRequestBase.class)) {
+      return new HttpUriRequestBase("GET", URI.create(CANARY));
+    }
+    if (type.equals(ClassicHttpResponse.class)) {
+      return new BasicClassicHttpResponse(200, CANARY);
     }
     if (type.isRecord()) {
       return create(type);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import vaultsnapshot.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.audit.AuditRecord.Loss;
@@ -118,13 +119,12 @@ public final class Audit {
           "The bucket contains no snapshot of this cluster. Invoke the snapshot function with {\"detail\":{\"action\":\"check\"}} and follow its answer.");
     }
     snapshots.forEach(this::checkReceipt);
-    folder
-        .misdated()
-        .forEach(listed ->
-            problems.add(
-                listed.name().key(),
-                "The name has a later time than %s, when the object was stored. So commands and alarms ignore this snapshot, and it never expires. Check the clock of the computer that stored it, and delete it."
-                    .formatted(listed.storedAt())));
+    for (ListedSnapshot listed : folder.misdated()) {
+      problems.add(
+          listed.name().key(),
+          "The name has a later time than %s, when the object was stored. So commands and alarms ignore this snapshot, and it never expires. Check the clock of the computer that stored it, and delete it."
+              .formatted(listed.storedAt()));
+    }
     snapshots.stream()
         .filter(ListedSnapshot::isArchived)
         .map(ListedSnapshot::storageClass)
@@ -134,12 +134,9 @@ public final class Audit {
                 catalog.keyPrefix(),
                 "Some snapshots are in the storage class %s. A restore must wait hours for them, and the audit can't verify them. Remove the lifecycle rule that moves them."
                     .formatted(storageClass)));
+    Consumer<String> report = problem -> problems.add(catalog.keyPrefix(), problem);
     problems.check(
-        catalog.keyPrefix(),
-        () ->
-            new SharedFolder(catalog)
-                .findProblem()
-                .ifPresent(problem -> problems.add(catalog.keyPrefix(), problem)));
+        catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem().ifPresent(report));
     problems.check("incomplete uploads", this::checkUploads);
   }
 
@@ -193,11 +190,9 @@ public final class Audit {
 
   /** A defect stays reported until the snapshot is gone, or another reading finds it good. */
   private void reportDefect(AuditedSnapshot snapshot) {
-    snapshot
-        .defect()
-        .ifPresent(defect ->
-            problems.add(
-                defect.equals(ReadBack.TOO_SLOW) ? catalog.keyPrefix() : snapshot.key(), defect));
+    boolean ofAll = snapshot.defect().equals(Optional.of(ReadBack.TOO_SLOW));
+    String subject = ofAll ? catalog.keyPrefix() : snapshot.key();
+    snapshot.defect().ifPresent(defect -> problems.add(subject, defect));
   }
 
   private Instant now() {

@@ -154,8 +154,8 @@ public final class SetupCheck {
 
   private void checkBucket(SnapshotCatalog catalog, Optional<ListedSnapshot> newest)
       throws InterruptedException {
-    if (check("bucket: look up", catalog::testLookup, _ -> "s3:GetObject is granted.")
-        .isPresent()) {
+    Task<?> lookUp = () -> catalog.find(catalog.testName());
+    if (check("bucket: look up", lookUp, _ -> "s3:GetObject is granted.").isPresent()) {
       check("bucket: folder", () -> requireOwnFolder(catalog), finding -> finding);
     }
     markUntried("bucket: folder");

@@ -215,13 +215,11 @@ public record SnapshotCatalog(Bucket bucket) {
     }
   }
 
-  /** Checks the permission to look up objects. */
-  public Optional<BucketObject> testLookup() throws BucketException, InterruptedException {
-    return find(testName());
-  }
-
-  /** Its key is like those of snapshots, so that the same policy statements apply. */
-  private SnapshotName testName() {
+  /**
+   * Returns a name for checks of permissions. Its key is like those of snapshots, so that the same
+   * policy statements apply.
+   */
+  public SnapshotName testName() {
     return new SnapshotName(bucket.settings().cluster(), Instant.EPOCH, Optional.of("check"));
   }
 

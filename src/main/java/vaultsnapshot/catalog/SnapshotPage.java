@@ -54,15 +54,10 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
     }
     return RecordJson.print(
         Json.of(
-            "status",
-            "listed",
-            "cluster",
-            cluster,
-            "total",
-            total,
-            "next",
-            next,
-            "snapshots",
-            list));
+            "status", "listed",
+            "cluster", cluster,
+            "total", total,
+            "next", next,
+            "snapshots", list));
   }
 }

@@ -34,19 +34,12 @@ public record VerificationReport(List<Finding> snapshots) {
 
   private static JsonObject json(Finding finding) {
     return Json.of(
-        "key",
-        finding.key(),
-        "sizeBytes",
-        finding.sizeBytes(),
-        "raftIndex",
-        finding.content().map(content -> content.meta().index()),
-        "raftTerm",
-        finding.content().map(content -> content.meta().term()),
-        "entries",
-        finding.content().map(VerifiedSnapshot::entries),
-        "sha256",
-        finding.content().map(VerifiedSnapshot::sha256),
-        "problems",
-        finding.problems());
+        "key", finding.key(),
+        "sizeBytes", finding.sizeBytes(),
+        "raftIndex", finding.content().map(content -> content.meta().index()),
+        "raftTerm", finding.content().map(content -> content.meta().term()),
+        "entries", finding.content().map(VerifiedSnapshot::entries),
+        "sha256", finding.content().map(VerifiedSnapshot::sha256),
+        "problems", finding.problems());
   }
 }

@@ -74,24 +74,18 @@ final class ListCommand implements Callable<Integer> {
   private static String text(SnapshotPage page) {
     TextTable table =
         new TextTable(2, 3).row("TIME", "KEPT UNTIL", "BYTES", "INDEX", "STATE", "KEY");
-    page.entries()
-        .forEach(entry ->
-            table.row(
-                entry.takenAt().toString(),
-                entry
-                    .keptUntil()
-                    .map(end -> end.toString().replaceFirst("T.*", ""))
-                    .or(entry::retention)
-                    .orElse("newest"),
-                Long.toString(entry.sizeBytes()),
-                entry.raftIndex().map(index -> Long.toString(index)).orElse("?"),
-                entry.unverifiedReason().orElse("verified"),
-                entry.key()));
-    return "%s\n%s of %s%s"
-        .formatted(
-            table.text(),
-            page.entries().size(),
-            page.total(),
-            page.next().map(next -> ". For the next page, add --from " + next).orElse(""));
+    for (SnapshotPage.Entry entry : page.entries()) {
+      Optional<String> lastDay =
+          entry.keptUntil().map(end -> end.toString().replaceFirst("T.*", ""));
+      table.row(
+          entry.takenAt().toString(),
+          lastDay.or(entry::retention).orElse("newest"),
+          Long.toString(entry.sizeBytes()),
+          entry.raftIndex().map(index -> Long.toString(index)).orElse("?"),
+          entry.unverifiedReason().orElse("verified"),
+          entry.key());
+    }
+    String more = page.next().map(". For the next page, add --from "::concat).orElse("");
+    return "%s\n%s of %s%s".formatted(table.text(), page.entries().size(), page.total(), more);
   }
 }

@@ -4,32 +4,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import software.amazon.awssdk.arns.Arn;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClientBuilder;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
+import vaultsnapshot.errors.AwsAnswer;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.errors.MissingAwsCredentials;
 import vaultsnapshot.errors.Problems;
 
-/** Reads a cluster's secret from Secrets Manager. */
-public final class SecretStore implements SecretSource {
+/**
+ * Reads a cluster's secret from Secrets Manager.
+ *
+ * @param secretId the secret's name or ARN
+ */
+public record SecretStore(SecretsManagerClient client, String secretId) implements SecretSource {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(15);
-
-  private final SecretsManagerClient client;
-  private final String secretId;
-
-  /**
-   * @param secretId the secret's name or ARN
-   */
-  public SecretStore(SecretsManagerClient client, String secretId) {
-    this.client = client;
-    this.secretId = secretId;
-  }
 
   /** Returns a new client for the Region of the secret. The caller must close it. */
   public static SecretsManagerClient client(String secretId) {
@@ -62,7 +55,8 @@ public final class SecretStore implements SecretSource {
       return client.getSecretValue(request ->
           request.secretId(secretId).overrideConfiguration(call -> call.apiCallTimeout(remaining)));
     } catch (AwsServiceException error) {
-      throw failure(describe(error) + advice(error), error);
+      String description = new AwsAnswer(error).describe();
+      throw failure(description + advice(description), error);
     } catch (SdkClientException failure) {
       throw failure(
           MissingAwsCredentials.explainMissing(failure)
@@ -84,14 +78,7 @@ public final class SecretStore implements SecretSource {
         "The AWS secret " + secretId + " couldn't be read: " + reason + ".", cause);
   }
 
-  private static String describe(AwsServiceException error) {
-    Optional<AwsErrorDetails> details = Optional.ofNullable(error.awsErrorDetails());
-    return details.map(AwsErrorDetails::errorCode).orElse("HTTP " + error.statusCode())
-        + details.map(found -> " '" + found.errorMessage() + "'").orElse("");
-  }
-
-  private static String advice(AwsServiceException error) {
-    String description = describe(error);
+  private static String advice(String description) {
     if (description.contains("staging label")) {
       return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
     } else if (description.startsWith("ResourceNotFoundException")) {

@@ -103,16 +103,11 @@ public final class VaultVariables {
                 environment.text("VAULT_CAPATH").flatMap(all -> readPemFolder(environment, all)));
     JsonObject secret =
         Json.of(
-            "token",
-            token,
-            "ca_cert",
-            cas,
-            "client_cert",
-            readPem(environment, "VAULT_CLIENT_CERT"),
-            "client_key",
-            readPem(environment, "VAULT_CLIENT_KEY"),
-            "tls_server_name",
-            environment.text("VAULT_TLS_SERVER_NAME"));
+            "token", token,
+            "ca_cert", cas,
+            "client_cert", readPem(environment, "VAULT_CLIENT_CERT"),
+            "client_key", readPem(environment, "VAULT_CLIENT_KEY"),
+            "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
     return ClusterSecret.read(
         secret.toString(), VaultVariables::variableOf, environment.problems());
   }

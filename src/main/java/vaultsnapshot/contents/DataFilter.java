@@ -17,43 +17,27 @@ import vaultsnapshot.text.Json;
  * Decides which data of a snapshot another cluster gets: everything that it can hold and that is
  * safe for its purpose. The report names all the rest.
  */
-final class DataFilter {
+record DataFilter(
+    OpenSnapshot snapshot,
+    Purpose purpose,
+    Predicate<String> hasPlugin,
+    ChangedEntries changes,
+    RewriteReport report) {
   private static final Pattern MOUNT_FOLDER =
       Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
 
   private static final String LEASES = "expire/id/";
   private static final String CONNECTING = "Could contact other systems";
 
-  private final OpenSnapshot snapshot;
-  private final Purpose purpose;
-  private final Predicate<String> hasPlugin;
-  private final ChangedEntries changes;
-  private final RewriteReport report;
-
-  /** The mounts that the target gets, by the folders of their entries. */
-  private final Map<String, KeptMount> kept = new HashMap<>();
-
   private record KeptMount(String namespace, Mount mount) {}
-
-  DataFilter(
-      OpenSnapshot snapshot,
-      Purpose purpose,
-      Predicate<String> hasPlugin,
-      ChangedEntries changes,
-      RewriteReport report) {
-    this.snapshot = snapshot;
-    this.purpose = purpose;
-    this.hasPlugin = hasPlugin;
-    this.changes = changes;
-    this.report = report;
-  }
 
   void applyFor(OpenSnapshot target) throws IOException {
     ServerVersion server = ServerVersion.of(target);
     boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
-    filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct);
-    filterNamespaces(server);
+    Map<String, KeptMount> kept = filterNamespaces(server);
+    kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
     filterEntries(
+        kept,
         sameProduct
             ? Optional.empty()
             : Optional.of(new ProductConversion(server, changes, report)));
@@ -63,7 +47,8 @@ final class DataFilter {
     }
   }
 
-  private void filterNamespaces(ServerVersion server) throws IOException {
+  private Map<String, KeptMount> filterNamespaces(ServerVersion server) throws IOException {
+    Map<String, KeptMount> kept = new HashMap<>();
     Set<String> keptFolders = new HashSet<>();
     for (Map.Entry<String, String> namespace : Namespace.folders(snapshot).entrySet()) {
       String path = namespace.getKey();
@@ -71,7 +56,7 @@ final class DataFilter {
         report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
       } else if (!Namespace.hasOwnKeys(snapshot, namespace.getValue())) {
         keptFolders.add(namespace.getValue());
-        filterMounts(path, namespace.getValue(), false, true);
+        kept.putAll(filterMounts(path, namespace.getValue(), false, true));
       } else if (purpose == Purpose.MOVE) {
         report.addTask("Unseal these namespaces with their own keys", path);
       } else {
@@ -80,7 +65,7 @@ final class DataFilter {
       }
     }
     if (server.openBao() && purpose == Purpose.MOVE) {
-      return;
+      return kept;
     }
     // The keys of the entries also show namespaces whose parent can't be decrypted.
     for (String key : snapshot.entries().keySet()) {
@@ -90,10 +75,13 @@ final class DataFilter {
         changes.remove(folder);
       }
     }
+    return kept;
   }
 
-  private void filterMounts(
+  /** Returns the mounts that the target gets, by the folders of their entries. */
+  private Map<String, KeptMount> filterMounts(
       String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
+    Map<String, KeptMount> kept = new HashMap<>();
     MountTables tables = new MountTables(snapshot, folder);
     List<Mount> mounts = tables.mounts();
     for (Mount mount : mounts) {
@@ -122,6 +110,7 @@ final class DataFilter {
     }
     mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));
     new MountTableWriter(tables, changes).write(mounts, vaultsForm);
+    return kept;
   }
 
   private boolean canRun(Mount mount) {
@@ -144,7 +133,8 @@ final class DataFilter {
     }
   }
 
-  private void filterEntries(Optional<ProductConversion> conversion) throws IOException {
+  private void filterEntries(Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
+      throws IOException {
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
         String key = reader.key();

@@ -95,12 +95,9 @@ final class KvMetadata {
    */
   static JsonObject settings(ProtobufMessage message, int firstField) {
     return Json.of(
-        "max_versions",
-        message.number(firstField),
-        "cas_required",
-        message.number(firstField + 1) > 0,
-        "delete_version_after",
-        duration(message.message(firstField + 2).number(1)));
+        "max_versions", message.number(firstField),
+        "cas_required", message.number(firstField + 1) > 0,
+        "delete_version_after", duration(message.message(firstField + 2).number(1)));
   }
 
   /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */

@@ -10,10 +10,6 @@ import java.nio.ByteBuffer;
  * @param rootKey the encrypted root key. It changes when people get new unseal keys
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
-  /** Creates a seal without its root key, for comparisons of external keys. */
-  public Seal(String type, String keyId) {
-    this(type, keyId, ByteBuffer.allocate(0));
-  }
 
   /** Returns whether people unseal the cluster with their keys. */
   public boolean isShamir() {

@@ -33,13 +33,7 @@ public final class StorageUsage {
 
   /** Counts without unseal keys. Then engines have only UUIDs, and KV v2 has no folders. */
   public static StorageUsage of(SealedSnapshot snapshot) throws IOException {
-    StorageUsage usage = new StorageUsage();
-    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.next("")) {
-        usage.add(reader);
-      }
-    }
-    return usage;
+    return new StorageUsage().count(snapshot.archive(), new KvFolders());
   }
 
   /** Counts a decrypted snapshot. */
@@ -57,13 +51,17 @@ public final class StorageUsage {
         kv.add(namespace, mount, prefix);
       }
     }
-    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+    return usage.count(snapshot.archive(), kv);
+  }
+
+  private StorageUsage count(SealedSnapshot.Archive archive, KvFolders kv) throws IOException {
+    try (EntryReader reader = new EntryReader(archive.open())) {
       while (reader.next("")) {
-        usage.add(reader);
-        kv.folderOf(reader).ifPresent(folder -> add(usage.folders, folder, reader.entry().length));
+        add(reader);
+        kv.folderOf(reader).ifPresent(folder -> add(folders, folder, reader.entry().length));
       }
     }
-    return usage;
+    return this;
   }
 
   private void add(EntryReader entry) {

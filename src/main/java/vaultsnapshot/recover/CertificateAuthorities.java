@@ -235,16 +235,11 @@ final class CertificateAuthorities implements Items {
     Optional<Long> signature = Json.wholeNumber(entry, "revocation_signature_algorithm");
     JsonObject settings =
         Json.of(
-            "issuer_name",
-            name(entry),
-            "usage",
-            Json.wholeNumber(entry, "usage").map(CertificateAuthorities::describeUsage),
-            "leaf_not_after_behavior",
-            notAfter.map(NOT_AFTER::get),
-            "revocation_signature_algorithm",
-            signature.map(SIGNATURES::get),
-            "enable_aia_url_templating",
-            Json.flag(urls, "enable_templating"));
+            "issuer_name", name(entry),
+            "usage", Json.wholeNumber(entry, "usage").map(CertificateAuthorities::describeUsage),
+            "leaf_not_after_behavior", notAfter.map(NOT_AFTER::get),
+            "revocation_signature_algorithm", signature.map(SIGNATURES::get),
+            "enable_aia_url_templating", Json.flag(urls, "enable_templating"));
     for (String name : List.of("issuing_certificates", "crl_distribution_points", "ocsp_servers")) {
       if (urls.get(name) instanceof JsonArray addresses) {
         settings.add(name, addresses);

@@ -1,16 +1,28 @@
 package vaultsnapshot.recover;
 
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import vaultsnapshot.contents.Mount;
+import vaultsnapshot.tasks.Step;
+import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
 
-/** Compares and writes settings in the form that Vault's API uses. */
-record EngineSettings(DataApi api) {
+/**
+ * Compares and writes settings in the form that Vault's API uses.
+ *
+ * @param others the settings that aren't in the list of engines, by their paths below the engine
+ */
+record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others) {
+  /**
+   * A request that puts settings back.
+   *
+   * @param names the settings that differ
+   */
+  private record Change(List<String> names, Step write) {}
 
   /** Names the settings that Vault has with another value. It lacks those of other versions. */
   static List<String> changes(JsonObject wanted, JsonObject live) {
@@ -20,52 +32,41 @@ record EngineSettings(DataApi api) {
         .toList();
   }
 
-  /**
-   * Returns the item for the settings of an engine.
-   *
-   * @param others the settings that aren't in the list of engines, by their paths below the engine
-   */
-  Item ofEngine(Mount engine, Map<String, JsonObject> others) {
-    return new Item(
-        engine.path(),
-        target -> Difference.ofSettings(changes(engine, others, target)),
-        target -> {
-          if (!mountChanges(engine, target).isEmpty()) {
-            String path = "sys/mounts/" + target + "tune";
-            api.write(path, engine.settings());
-          }
-          for (Map.Entry<String, JsonObject> other : others.entrySet()) {
-            if (!changes(other, target).isEmpty()) {
-              api.write(target + other.getKey(), other.getValue());
-            }
-          }
-        });
+  Item item() {
+    return new Item(engine.path(), this::compare, this::write);
   }
 
-  private List<String> changes(Mount engine, Map<String, JsonObject> others, String target)
-      throws IOException, InterruptedException {
-    List<String> changes = new ArrayList<>(mountChanges(engine, target));
-    for (Map.Entry<String, JsonObject> other : others.entrySet()) {
-      changes.addAll(changes(other, target));
+  private Difference compare(String target) throws IOException, InterruptedException {
+    return Difference.ofSettings(
+        changesAt(target).stream().flatMap(change -> change.names().stream()).toList());
+  }
+
+  private void write(String target) throws IOException, InterruptedException {
+    for (Change change : changesAt(target)) {
+      change.write().run();
     }
-    return changes;
   }
 
-  private List<String> changes(Map.Entry<String, JsonObject> settings, String target)
-      throws IOException, InterruptedException {
-    Optional<JsonObject> live = api.read(target + settings.getKey());
-    return changes(settings.getValue(), live.orElseGet(JsonObject::new));
+  private List<Change> changesAt(String target) throws IOException, InterruptedException {
+    JsonObject live = LiveEngine.find(api, target).map(LiveEngine::settings).orElse(Json.of());
+    // In the list of engines, Vault omits settings that aren't set.
+    engine.settings().keySet().forEach(name -> live.asMap().putIfAbsent(name, JsonNull.INSTANCE));
+    List<Change> all = new ArrayList<>();
+    all.add(change("sys/mounts/" + target + "tune", engine.settings(), live));
+    for (Map.Entry<String, JsonObject> other : others.entrySet()) {
+      String path = target + other.getKey();
+      all.add(change(path, other.getValue(), api.read(path).orElse(Json.of())));
+    }
+    return all.stream().filter(change -> !change.names().isEmpty()).toList();
   }
 
-  /** In the list of engines, Vault omits settings that aren't set. */
-  private List<String> mountChanges(Mount engine, String target)
-      throws IOException, InterruptedException {
-    JsonObject wanted = engine.settings();
-    JsonObject live =
-        LiveEngine.find(api, target).map(LiveEngine::settings).orElseGet(JsonObject::new);
-    return wanted.keySet().stream()
-        .filter(name -> !wanted.get(name).equals(live.get(name)))
-        .map("change "::concat)
-        .toList();
+  private Change change(String path, JsonObject wanted, JsonObject live) {
+    return new Change(changes(wanted, live), () -> api.write(path, wanted));
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return engine.toString();
   }
 }

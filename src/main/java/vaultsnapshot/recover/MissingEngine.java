@@ -45,14 +45,10 @@ record MissingEngine(DataApi api, Mount engine, String path, String lost) {
   void enable() throws IOException, InterruptedException {
     JsonObject body =
         Json.of(
-            "type",
-            engine.type(),
-            "description",
-            Json.text(engine.description(), "description").orElse(""),
-            "options",
-            Json.of("version", version()),
-            "config",
-            engine.settings());
+            "type", engine.type(),
+            "description", Json.text(engine.description(), "description").orElse(""),
+            "options", Json.of("version", version()),
+            "config", engine.settings());
     for (String name : List.of("local", "seal_wrap", "external_entropy_access")) {
       Json.flag(engine.description(), name).ifPresent(on -> body.addProperty(name, on));
     }

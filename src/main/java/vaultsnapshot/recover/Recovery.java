@@ -19,6 +19,7 @@ import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.recover.Difference.State;
 import vaultsnapshot.tasks.ParallelCalls;
+import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.tasks.Step;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.Polling;
@@ -134,19 +135,17 @@ public final class Recovery {
     for (Item item : source.settings()) {
       action.run(item, source.selection().targetOf(item.path()).orElse(item.path()));
     }
-    ParallelCalls.run(calls ->
-        source
-            .items()
-            .read(item -> {
-              Optional<String> target = source.selection().targetOf(item.path());
-              if (target.isPresent() && isWanted(item.path())) {
-                if (source.items().areOrdered()) {
-                  action.run(item, target.get());
-                } else {
-                  calls.add(() -> action.run(item, target.get()));
-                }
-              }
-            }));
+    ParallelCalls.run(calls -> {
+      Receiver<Step> runner = source.items().areOrdered() ? Step::run : calls::add;
+      source
+          .items()
+          .read(item -> {
+            Optional<String> target = source.selection().targetOf(item.path());
+            if (target.isPresent() && isWanted(item.path())) {
+              runner.accept(() -> action.run(item, target.get()));
+            }
+          });
+    });
   }
 
   private boolean isWanted(String path) {
@@ -198,12 +197,11 @@ public final class Recovery {
   /** Describes the differences, and what {@link #write} changes. Shows no values. */
   public String describe() {
     StringBuilder text = new StringBuilder();
-    missingEngines
-        .values()
-        .forEach(engine ->
-            text.append(
-                "Vault has no secrets engine at %s, or your token may not use it. It will be enabled again, as with:\n  %s\n"
-                    .formatted(Printable.line(engine.path()), engine.command())));
+    for (MissingEngine engine : missingEngines.values()) {
+      text.append(
+          "Vault has no secrets engine at %s, or your token may not use it. It will be enabled again, as with:\n  %s\n"
+              .formatted(Printable.line(engine.path()), engine.command()));
+    }
     text.append(describeLosses()).append(describeDeleted());
     append(text, "Missing in Vault", chosen, true);
     append(text, "Different, and will be replaced", chosen, false);

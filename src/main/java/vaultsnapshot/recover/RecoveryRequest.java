@@ -116,7 +116,7 @@ public record RecoveryRequest(
     }
     List<Item> settings =
         isEngine || !live.exists()
-            ? List.of(new EngineSettings(api).ofEngine(engine, items.settings()))
+            ? List.of(new EngineSettings(api, engine, items.settings()).item())
             : List.of();
     try {
       recovery.add(selection, settings, items);

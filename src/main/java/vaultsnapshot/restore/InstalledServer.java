@@ -5,6 +5,7 @@ import java.lang.module.ModuleDescriptor.Version;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -66,15 +67,14 @@ public record InstalledServer(Path program, ServerVersion version) {
 
   private static List<InstalledServer> findAll(String path)
       throws IOException, InterruptedException {
-    Stream.Builder<InstalledServer> servers = Stream.builder();
+    List<InstalledServer> servers = new ArrayList<>();
     for (String name : List.of("bao", "vault")) {
       Optional<Path> program = findProgram(path, name);
       if (program.isPresent()) {
-        readVersion(program.get())
-            .ifPresent(version -> servers.add(new InstalledServer(program.get(), version)));
+        identify(program.get()).ifPresent(servers::add);
       }
     }
-    return servers.build().toList();
+    return servers;
   }
 
   /** Returns the first program with this name in the folders of {@code PATH}. */
@@ -86,7 +86,7 @@ public record InstalledServer(Path program, ServerVersion version) {
   }
 
   /** Returns nothing for another program with the same name. */
-  private static Optional<ServerVersion> readVersion(Path program)
+  private static Optional<InstalledServer> identify(Path program)
       throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(program.toString(), "version")
@@ -97,10 +97,11 @@ public record InstalledServer(Path program, ServerVersion version) {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
     Matcher version = VERSION.matcher(output);
-    return version.lookingAt()
-        ? Optional.of(
-            new ServerVersion(
-                version.group(1).equals("OpenBao"), Optional.of(Version.parse(version.group(2)))))
-        : Optional.empty();
+    if (!version.lookingAt()) {
+      return Optional.empty();
+    }
+    Optional<Version> number = Optional.of(Version.parse(version.group(2)));
+    boolean openBao = version.group(1).equals("OpenBao");
+    return Optional.of(new InstalledServer(program, new ServerVersion(openBao, number)));
   }
 }

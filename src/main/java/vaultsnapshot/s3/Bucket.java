@@ -61,14 +61,17 @@ import software.amazon.awssdk.services.s3.model.Tag;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 import vaultsnapshot.config.StorageSettings;
+import vaultsnapshot.errors.AwsAnswer;
 import vaultsnapshot.stream.Crc32c;
 
 /**
  * The bucket with the snapshots. Each method sends one kind of request to S3.
  *
  * <p>The SDK repeats failed requests until the deadline. A failure says what to do.
+ *
+ * @param s3 stays open
  */
-public final class Bucket {
+public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
   /** Each attempt to send a part has this time, plus one second per MiB. */
   private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
 
@@ -78,28 +81,9 @@ public final class Bucket {
   /** S3 answers HEAD without a body, so it gives no reason for these. */
   private static final Set<Integer> UNEXPLAINED_STATUSES = Set.of(400, 403);
 
-  private final S3Client s3;
-  private final StorageSettings settings;
-  private final Instant deadline;
-
-  /** Uses {@code s3} and never closes it. */
-  public Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
-    this.s3 = s3;
-    this.settings = settings;
-    this.deadline = deadline;
-  }
-
   /** Returns the same bucket with another deadline. */
   public Bucket until(Instant other) {
     return new Bucket(s3, settings, other);
-  }
-
-  public Instant deadline() {
-    return deadline;
-  }
-
-  public StorageSettings settings() {
-    return settings;
   }
 
   /**
@@ -493,12 +477,12 @@ public final class Bucket {
   }
 
   /** Throws the failure unless it says that the object or setting doesn't exist. */
-  private static S3Answer requireMissing(S3Request request, BucketException failure)
+  private static AwsAnswer requireMissing(S3Request request, BucketException failure)
       throws BucketException {
     if (!(failure.getCause() instanceof S3Exception error)) {
       throw failure;
     }
-    S3Answer answer = new S3Answer(error);
+    AwsAnswer answer = new AwsAnswer(error);
     // S3 answers 405 for the tags of a deleted object if the bucket keeps versions.
     if ((failure.status() == 404 && !answer.code().equals("NoSuchBucket"))
         || (failure.status() == 405 && request.getValueForField("Key", String.class).isPresent())) {

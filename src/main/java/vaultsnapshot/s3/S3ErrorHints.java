@@ -7,6 +7,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
 import vaultsnapshot.config.StorageSettings;
+import vaultsnapshot.errors.AwsAnswer;
 
 /** Says how to fix an error that S3 returned. */
 record S3ErrorHints(StorageSettings settings, Region region, S3Operation operation) {
@@ -31,7 +32,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
 
   /** Returns the hint, or an empty text if S3's own message says enough. */
-  String find(S3Answer answer) {
+  String find(AwsAnswer answer) {
     String code = answer.code();
     return switch (code) {
       case "NoSuchBucket" -> "The bucket doesn't exist. Create it, or correct " + bucketSetting();

@@ -9,6 +9,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.model.S3Request;
 import vaultsnapshot.config.StorageSettings;
+import vaultsnapshot.errors.AwsAnswer;
 import vaultsnapshot.errors.Failures;
 import vaultsnapshot.errors.MissingAwsCredentials;
 
@@ -51,7 +52,7 @@ public record S3ErrorMapper(
   }
 
   private BucketException errorAnswer(AwsServiceException error) {
-    S3Answer answer = new S3Answer(error);
+    AwsAnswer answer = new AwsAnswer(error);
     String hint = new S3ErrorHints(settings, region, operation).find(answer);
     String message =
         request() + " failed: " + answer.describe() + (hint.isEmpty() ? "" : ". " + hint);

@@ -38,12 +38,9 @@ public record Metrics(Log log, String cluster) {
   private void write(JsonObject values) {
     JsonObject metrics =
         Json.of(
-            "Namespace",
-            "VaultSnapshot",
-            "Dimensions",
-            List.of(List.of(CLUSTER)),
-            "Metrics",
-            values.keySet().stream().map(name -> Json.of("Name", name)).toList());
+            "Namespace", "VaultSnapshot",
+            "Dimensions", List.of(List.of(CLUSTER)),
+            "Metrics", values.keySet().stream().map(name -> Json.of("Name", name)).toList());
     // Lambda drops lines below the function's log level, and with them their metrics.
     JsonObject line = log.emptyLine(Log.Level.INFO);
     line.add(

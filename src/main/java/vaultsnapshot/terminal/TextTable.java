@@ -1,7 +1,9 @@
 package vaultsnapshot.terminal;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -11,6 +13,7 @@ import vaultsnapshot.text.Printable;
 /** Formats rows of text as a table with aligned columns. */
 public final class TextTable {
   private final List<List<String>> rows = new ArrayList<>();
+  private final Map<Integer, Integer> widths = new HashMap<>();
   private final Set<Integer> rightAligned;
 
   /** Aligns the columns with these numbers, counted from 0, to the right. */
@@ -20,6 +23,9 @@ public final class TextTable {
 
   public TextTable row(String... cells) {
     rows.add(Stream.of(cells).map(Printable::line).toList());
+    for (int i = 0; i < cells.length; i++) {
+      widths.merge(i, rows.getLast().get(i).length(), Math::max);
+    }
     return this;
   }
 
@@ -29,17 +35,9 @@ public final class TextTable {
 
   private String line(List<String> row) {
     return IntStream.range(0, row.size())
-        .mapToObj(i -> cell(row.get(i), width(i), rightAligned.contains(i)))
+        .mapToObj(i -> cell(row.get(i), widths.getOrDefault(i, 0), rightAligned.contains(i)))
         .collect(Collectors.joining("  "))
         .stripTrailing();
-  }
-
-  private int width(int column) {
-    return rows.stream()
-        .filter(row -> row.size() > column)
-        .mapToInt(row -> row.get(column).length())
-        .max()
-        .orElse(0);
   }
 
   private static String cell(String text, int width, boolean alignRight) {

@@ -18,7 +18,6 @@ import vaultsnapshot.config.Secret;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.VaultErrorHints;
-import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
 import vaultsnapshot.vault.http.VaultRequest;
@@ -66,9 +65,7 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
   private Optional<JsonObject> read(VaultRequest request)
       throws VaultException, InterruptedException {
     VaultResponse response = send(request);
-    return response.isNotFound()
-        ? Optional.empty()
-        : Optional.of(requireSuccess(response, request).data(request));
+    return response.isNotFound() ? Optional.empty() : Optional.of(requireSuccess(response).data());
   }
 
   /** Writes settings, which aren't secret. */
@@ -89,14 +86,13 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
     VaultRequest request =
         request(VaultOperation.WRITE_SECRET, path, "")
             .withBody(body, secrets.toArray(Secret[]::new));
-    VaultResponse response = requireSuccess(send(request), request);
+    VaultResponse response = requireSuccess(send(request));
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
   }
 
   /** Deletes a path. Vault also reports success if it doesn't exist. */
   public void delete(String path) throws VaultException, InterruptedException {
-    VaultRequest request = request(VaultOperation.DELETE, path, "");
-    requireSuccess(send(request), request);
+    requireSuccess(send(request(VaultOperation.DELETE, path, "")));
   }
 
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
@@ -129,20 +125,16 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
     }
   }
 
-  private static VaultResponse requireSuccess(VaultResponse response, VaultRequest request)
-      throws VaultException {
+  private static VaultResponse requireSuccess(VaultResponse response) throws VaultException {
     if (response.status() == 403) {
-      throw VaultErrorMapper.explain(
-          response,
-          request,
+      throw response.failure(
           response.body().contains("invalid token")
               ? VaultErrorHints.INVALID_TOKEN
               : "If your token has expired, run 'vault login'. Check the path, and that 'vault secrets list' shows its engine. The token must be allowed to read and write the secret, and to read its metadata");
     }
     if (response.status() == 404) {
-      throw VaultErrorMapper.explain(
-          response, request, "This answer isn't Vault's. Check VAULT_ADDR");
+      throw response.failure("This answer isn't Vault's. Check VAULT_ADDR");
     }
-    return VaultErrorMapper.requireSuccess(response, request);
+    return response.requireSuccess();
   }
 }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
 import vaultsnapshot.vault.http.UnclearChangeException;
-import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
 import vaultsnapshot.vault.http.VaultRequest;
@@ -65,7 +64,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     try {
-      VaultErrorMapper.requireAccepted(sender.upload(node, request, body), request);
+      sender.upload(node, request, body.entity()).requireAccepted();
     } catch (VaultException failure) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();
@@ -88,14 +87,12 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
 
   /** Returns whether the cluster still has the data that {@link #mark} marked. */
   public boolean isMarked(String value) throws VaultException, InterruptedException {
-    VaultRequest request = request(VaultOperation.READ_MARK);
-    VaultResponse response = sender.send(node, request);
+    VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
     // 403: the restored data doesn't contain the token.
     if (response.isNotFound() || (response.status() == 403 && response.hasErrors())) {
       return false;
     }
-    JsonObject data = VaultErrorMapper.requireSuccess(response, request).data(request);
-    return Json.text(data, MARK_FIELD).equals(Optional.of(value));
+    return Json.text(response.data(), MARK_FIELD).equals(Optional.of(value));
   }
 
   private static VaultException explainLostResponse(

@@ -8,10 +8,8 @@ import java.time.Duration;
 import vaultsnapshot.stream.BulkReadInputStream;
 import vaultsnapshot.vault.http.ConnectionErrorMapper;
 import vaultsnapshot.vault.http.OpenResponse;
-import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
-import vaultsnapshot.vault.http.VaultRequest;
 
 /**
  * A running snapshot download. Vault can't be sealed while it is open, because Vault holds a read
@@ -27,10 +25,9 @@ public final class SnapshotDownload extends BulkReadInputStream {
   private long bytes;
 
   /** Throws the error that the response reports, if any. */
-  SnapshotDownload(OpenResponse response, VaultRequest request, Duration stallTimeout)
-      throws IOException {
+  SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
     if (response.status() != 200) {
-      throw VaultErrorMapper.explain(response.read(), request);
+      throw response.read().failure();
     }
     if (!response.header("Content-Type").orElse("").contains("gzip")) {
       throw VaultOperation.SNAPSHOT.missing(response.address(), "snapshot (application/gzip)");

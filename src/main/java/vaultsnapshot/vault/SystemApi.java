@@ -62,16 +62,11 @@ public record SystemApi(RequestSender sender) {
     Optional<Secret> key = settings.clientCertificate().map(client -> Pem.encode(client.key()));
     JsonObject body =
         Json.of(
-            "leader_api_addr",
-            leader.toString(),
-            "leader_ca_cert",
-            encode(settings.caCertificates()),
-            "leader_tls_servername",
-            settings.tlsServerName(),
-            "leader_client_cert",
-            settings.clientCertificate().flatMap(own -> encode(own.chain())),
-            "leader_client_key",
-            key.map(Secret::value));
+            "leader_api_addr", leader.toString(),
+            "leader_ca_cert", encode(settings.caCertificates()),
+            "leader_tls_servername", settings.tlsServerName(),
+            "leader_client_cert", settings.clientCertificate().flatMap(own -> encode(own.chain())),
+            "leader_client_key", key.map(Secret::value));
     Secret[] secrets = key.stream().toArray(Secret[]::new);
     sender.sendChange(newNode, VaultRequest.of(VaultOperation.JOIN).withBody(body, secrets));
   }

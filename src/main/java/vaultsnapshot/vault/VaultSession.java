@@ -17,7 +17,6 @@ import vaultsnapshot.tasks.BoundedCall;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.discovery.ActiveNode;
 import vaultsnapshot.vault.http.RequestSender;
-import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
 import vaultsnapshot.vault.http.VaultRequest;
@@ -52,13 +51,10 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   /** Reads {@code data}. Returns nothing if Vault has none, or doesn't show it to this token. */
   public Optional<JsonObject> read(VaultOperation operation)
       throws VaultException, InterruptedException {
-    VaultRequest request = request(operation);
-    VaultResponse response = vault.sender().send(node.address(), request);
+    VaultResponse response = send(operation);
     boolean refused =
         response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
-    return refused
-        ? Optional.empty()
-        : Optional.of(VaultErrorMapper.requireSuccess(response, request).data(request));
+    return refused ? Optional.empty() : Optional.of(response.data());
   }
 
   /**
@@ -85,7 +81,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     VaultRequest request = request(VaultOperation.SNAPSHOT);
     RequestSender sender = vault.sender();
     Duration stall = sender.settings().timeouts().stall();
-    return sender.send(node.address(), request, open -> new SnapshotDownload(open, request, stall));
+    return sender.send(node.address(), request, open -> new SnapshotDownload(open, stall));
   }
 
   /**
@@ -104,8 +100,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
 
   /** Reads how long the token will work. This uses up one of its uses if they are limited. */
   public TokenStatus tokenStatus() throws VaultException, InterruptedException {
-    VaultRequest request = request(VaultOperation.LOOK_UP_TOKEN);
-    return TokenStatus.read(vault.sender().sendChecked(node.address(), request).data(request));
+    return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).data());
   }
 
   /**
@@ -138,7 +133,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       // The token's policy may allow only the renewal.
     }
     try {
-      vault.sender().sendChecked(node.address(), request(VaultOperation.RENEW));
+      send(VaultOperation.RENEW).requireSuccess();
       return new RevocationResult.NotNeeded(
           "The token comes from the AWS secret. Each run renews it.");
     } catch (VaultException failure) {
@@ -164,13 +159,17 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
 
   private RevocationResult revokeAtNode() throws InterruptedException {
     try {
-      vault.sender().sendChecked(node.address(), request(VaultOperation.REVOKE));
+      send(VaultOperation.REVOKE).requireSuccess();
       return new RevocationResult.Revoked();
     } catch (VaultException failure) {
       return token.kind() == VaultToken.Kind.LIMITED && !failure.canRetry()
           ? new RevocationResult.NotNeeded("Vault revokes the token after its last request.")
           : new RevocationResult.Failed(failure.getMessage());
     }
+  }
+
+  private VaultResponse send(VaultOperation operation) throws VaultException, InterruptedException {
+    return vault.sender().send(node.address(), request(operation));
   }
 
   private VaultRequest request(VaultOperation operation) {

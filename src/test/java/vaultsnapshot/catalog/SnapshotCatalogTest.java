@@ -285,7 +285,7 @@ final class SnapshotCatalogTest {
 
   @Test
   void otherProbesLookUpAndList() throws Exception {
-    catalog.testLookup();
+    catalog.find(catalog.testName());
     catalog.list();
     assertThat(bucket.requests(HEAD + "|" + LIST)).hasSize(2).isEqualTo(bucket.requests(".*"));
   }

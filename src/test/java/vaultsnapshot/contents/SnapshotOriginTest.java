@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,15 +30,21 @@ final class SnapshotOriginTest {
 
   @Test
   void sameKeyIsFoundInAnotherRegionAndVersion() {
-    Seal key = new Seal("awskms", "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234");
-    assertThat(key.hasKeyOf(new Seal("awskms", "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234")))
-        .isTrue();
-    assertThat(key.hasKeyOf(new Seal("awskms", "arn:aws:kms:eu-central-1:111122223333:key/5678")))
-        .isFalse();
-    assertThat(key.hasKeyOf(new Seal("shamir", ""))).isFalse();
+    Seal key = sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234");
     assertThat(
-            new Seal("gcpckms", "keys/vault/cryptoKeyVersions/1")
-                .hasKeyOf(new Seal("gcpckms", "keys/vault/cryptoKeyVersions/2")))
+            key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234")))
         .isTrue();
+    assertThat(
+            key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/5678")))
+        .isFalse();
+    assertThat(key.hasKeyOf(sealWithKey("shamir", ""))).isFalse();
+    assertThat(
+            sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/1")
+                .hasKeyOf(sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/2")))
+        .isTrue();
+  }
+
+  private static Seal sealWithKey(String type, String keyId) {
+    return new Seal(type, keyId, ByteBuffer.allocate(0));
   }
 }

@@ -22,14 +22,8 @@ public record ActiveNode(
     int keyThreshold) {
   /** Returns this node with {@code index} if it is higher than the current one. */
   public ActiveNode withIndexAtLeast(long index) {
-    return new ActiveNode(
-        address,
-        clusterId,
-        version,
-        Math.max(raftAppliedIndex, index),
-        sealType,
-        keyShares,
-        keyThreshold);
+    long highest = Math.max(raftAppliedIndex, index);
+    return new ActiveNode(address, clusterId, version, highest, sealType, keyShares, keyThreshold);
   }
 
   /** Returns this node with the address to which a redirect led. */

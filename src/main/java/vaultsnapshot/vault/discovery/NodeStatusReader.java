@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
-import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
 import vaultsnapshot.vault.http.VaultRequest;
@@ -78,11 +77,10 @@ public record NodeStatusReader(RequestSender sender) {
 
   /** Throws an exception if the node is neither active nor a standby. */
   private void requireUsable(URI address) throws VaultException, InterruptedException {
-    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
-    VaultResponse response = sender.send(address, request);
+    VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));
     // Load balancers and quotas send the same status codes, but without this field.
     if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
-      VaultErrorMapper.requireSuccess(response, request);
+      response.requireSuccess();
       throw VaultOperation.HEALTH.missing(address, "health status");
     }
     String problem =
@@ -94,7 +92,7 @@ public record NodeStatusReader(RequestSender sender) {
           case 501 -> "isn't initialized (501). Run 'vault operator init', or correct VAULT_ADDR";
           case 503 -> "is sealed (503). Unseal it";
           case 530 -> "was removed from its cluster (530). Remove it from VAULT_ADDR";
-          default -> throw VaultErrorMapper.explain(response, request);
+          default -> throw response.failure();
         };
     if (!problem.isEmpty()) {
       throw new VaultException(VaultOperation.HEALTH.at(address) + "the node " + problem);

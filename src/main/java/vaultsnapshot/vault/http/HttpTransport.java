@@ -107,11 +107,11 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Sends the request and waits for the response headers. */
-  OpenResponse send(URI address, HttpUriRequestBase request) throws IOException {
+  OpenResponse send(URI address, VaultRequest request, HttpUriRequestBase http) throws IOException {
     try {
       // Unlike the other methods, executeOpen returns before the body is read.
       return new OpenResponse(
-          address, request, client.executeOpen(null, request, HttpClientContext.create()));
+          request, address, http, client.executeOpen(null, http, HttpClientContext.create()));
     } catch (IllegalArgumentException invalidStatus) {
       // The HTTP client throws this for status 000.
       throw new ClientProtocolException(invalidStatus);

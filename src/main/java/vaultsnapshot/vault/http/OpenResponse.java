@@ -13,23 +13,11 @@ import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
 
 /** A response whose body isn't read yet. */
-public final class OpenResponse implements Closeable {
+public record OpenResponse(
+    VaultRequest request, URI address, HttpUriRequestBase exchange, ClassicHttpResponse response)
+    implements Closeable {
   /** By default, Vault accepts secrets up to this size. Most responses are small. */
   private static final int MAX_BODY_MIB = 32;
-
-  private final URI address;
-  private final HttpUriRequestBase request;
-  private final ClassicHttpResponse response;
-
-  OpenResponse(URI address, HttpUriRequestBase request, ClassicHttpResponse response) {
-    this.address = address;
-    this.request = request;
-    this.response = response;
-  }
-
-  public URI address() {
-    return address;
-  }
 
   public int status() {
     return response.getCode();
@@ -52,7 +40,7 @@ public final class OpenResponse implements Closeable {
         throw new IOException("the response has more than " + MAX_BODY_MIB + " MiB");
       }
       return new VaultResponse(
-          address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8));
+          request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8));
     } finally {
       close();
     }
@@ -60,7 +48,7 @@ public final class OpenResponse implements Closeable {
 
   /** Closes the connection and ends a blocked read. Any thread may call this, also repeatedly. */
   public void abort() {
-    request.abort();
+    exchange.abort();
   }
 
   /**
@@ -84,5 +72,11 @@ public final class OpenResponse implements Closeable {
         .filter(value -> value.matches("\\d{1,6}"))
         .map(value -> Duration.ofSeconds(Long.parseLong(value)))
         .orElse(Duration.ZERO);
+  }
+
+  /** Leaves out the headers, which can contain a token. */
+  @Override
+  public String toString() {
+    return request.toString();
   }
 }

@@ -51,16 +51,14 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
   /** Sends a request and throws if Vault reports an error. */
   public VaultResponse sendChecked(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
-    return VaultErrorMapper.requireSuccess(send(address, request), request);
+    return send(address, request).requireSuccess();
   }
 
   /** Sends a request and throws if the response is an error or isn't JSON. */
   public JsonObject sendForJson(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     VaultResponse response = sendChecked(address, request);
-    return response
-        .json()
-        .orElseThrow(() -> request.operation().missing(response.address(), "JSON object"));
+    return response.json().orElseThrow(() -> response.lacks("JSON object"));
   }
 
   /**
@@ -71,7 +69,7 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
   public void sendChange(URI address, VaultRequest request)
       throws IOException, InterruptedException {
     try {
-      VaultErrorMapper.requireAccepted(send(address, request), request);
+      send(address, request).requireAccepted();
     } catch (VaultException failure) {
       throw failure.unanswered()
           ? new UnclearChangeException(
@@ -107,7 +105,7 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
       if (result.value().isPresent()) {
         return result.value().get();
       }
-      address = redirectTarget(result.response(), request, visited);
+      address = redirectTarget(result.response(), visited);
     }
   }
 
@@ -134,7 +132,7 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
       throws VaultException, InterruptedException {
     try {
       return BoundedCall.run(
-          () -> read(transport.send(address, http), reader), deadline, http::abort);
+          () -> read(transport.send(address, request, http), reader), deadline, http::abort);
     } catch (VaultException explained) {
       throw explained;
     } catch (IOException failure) {
@@ -155,8 +153,8 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
     }
   }
 
-  private URI redirectTarget(OpenResponse response, VaultRequest request, Set<URI> visited)
-      throws VaultException {
+  private URI redirectTarget(OpenResponse response, Set<URI> visited) throws VaultException {
+    VaultRequest request = response.request();
     String prefix = request.operation().at(response.address());
     String location = response.header("Location").orElse("");
     if (response.status() < 307 || !location.endsWith(request.path())) {

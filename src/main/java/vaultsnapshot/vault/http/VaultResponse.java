@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.text.Json;
 
@@ -13,8 +14,45 @@ import vaultsnapshot.text.Json;
  * @param address the node that answered, after redirects
  * @param retryAfter the pause that the node requested; zero if it requested none
  */
-public record VaultResponse(URI address, int status, Duration retryAfter, String body) {
+public record VaultResponse(
+    VaultRequest request, URI address, int status, Duration retryAfter, String body) {
   private static final int MAX_ERROR_LENGTH = 1_000;
+  private static final Set<Integer> TEMPORARY = Set.of(429, 500, 502, 503, 504);
+
+  /** Throws the error that the response reports, if any. */
+  public VaultResponse requireSuccess() throws VaultException {
+    if (status != 200 && status != 204) {
+      throw failure();
+    }
+    return this;
+  }
+
+  /** A load balancer can respond with its own error while the node is still working. */
+  public void requireAccepted() throws VaultException {
+    if (status >= 500 && !hasErrors()) {
+      throw VaultException.broken(failure().getMessage(), true, failure());
+    }
+    requireSuccess();
+  }
+
+  /** Returns an exception with Vault's message and a hint. */
+  public VaultException failure() {
+    return failure(VaultErrorHints.of(request.operation(), status, errors()));
+  }
+
+  public VaultException failure(String hint) {
+    String answer =
+        "%sanswered %s: %s".formatted(request.operation().at(address), status, errors());
+    String message = hint.isEmpty() ? answer : answer + ". " + hint;
+    return TEMPORARY.contains(status) && !VaultErrorHints.isNotRaft(errors())
+        ? VaultException.temporary(message, retryAfter)
+        : new VaultException(message);
+  }
+
+  /** Returns the exception for a response that lacks {@code data}. */
+  public VaultException lacks(String data) {
+    return request.operation().missing(address, data);
+  }
 
   /** Returns the body if it is a JSON object. */
   public Optional<JsonObject> json() {
@@ -24,12 +62,13 @@ public record VaultResponse(URI address, int status, Duration retryAfter, String
   /**
    * Returns the object {@code data} of a successful response.
    *
-   * @throws VaultException if the response doesn't contain it
+   * @throws VaultException if the response is an error, or doesn't contain it
    */
-  public JsonObject data(VaultRequest request) throws VaultException {
+  public JsonObject data() throws VaultException {
+    requireSuccess();
     return json()
         .flatMap(json -> Json.object(json, "data"))
-        .orElseThrow(() -> request.operation().missing(address, "readable JSON object 'data'"));
+        .orElseThrow(() -> lacks("readable JSON object 'data'"));
   }
 
   /**
@@ -50,7 +89,7 @@ public record VaultResponse(URI address, int status, Duration retryAfter, String
    * Returns Vault's error messages in quotes and in one line, without the secrets of {@code
    * request}.
    */
-  String errors(VaultRequest request) {
+  private String errors() {
     String errors =
         Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
             // Redact before and after inOneLine, because it can change a secret.

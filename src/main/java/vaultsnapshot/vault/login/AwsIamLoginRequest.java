@@ -44,16 +44,11 @@ public final class AwsIamLoginRequest {
   static JsonObject body(Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
     SdkHttpRequest request = sign(login, credentials, now);
     return Json.of(
-        "role",
-        login.role(),
-        "iam_http_request_method",
-        "POST",
-        "iam_request_url",
-        base64(request.getUri().toString()),
-        "iam_request_body",
-        base64(REQUEST_BODY),
-        "iam_request_headers",
-        base64(RecordJson.tree(request.headers()).toString()));
+        "role", login.role(),
+        "iam_http_request_method", "POST",
+        "iam_request_url", base64(request.getUri().toString()),
+        "iam_request_body", base64(REQUEST_BODY),
+        "iam_request_headers", base64(RecordJson.tree(request.headers()).toString()));
   }
 
   /**

@@ -14,7 +14,6 @@ import vaultsnapshot.config.Login;
 import vaultsnapshot.config.Secret;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.http.RequestSender;
-import vaultsnapshot.vault.http.VaultErrorMapper;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
 import vaultsnapshot.vault.http.VaultRequest;
@@ -39,23 +38,20 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       return VaultToken.given(given.token());
     }
     Attempt attempt = attempt(login);
-    VaultRequest request = attempt.request();
-    VaultResponse response = sender.send(address, request);
+    VaultResponse response = sender.send(address, attempt.request());
     if (response.status() != 200) {
       boolean refused = response.status() < 500 && response.status() != 429;
       throw refused
-          ? VaultErrorMapper.explain(
-              response,
-              request,
+          ? response.failure(
               "Check %s. If the auth method has another path, set mount in the AWS secret"
                   .formatted(attempt.check()))
-          : VaultErrorMapper.explain(response, request);
+          : response.failure();
     }
     JsonObject auth =
         response
             .json()
             .flatMap(json -> Json.object(json, "auth"))
-            .orElseThrow(() -> VaultOperation.LOGIN.missing(response.address(), "token"));
+            .orElseThrow(() -> response.lacks("token"));
     String token = Json.text(auth, "client_token").orElse("");
     if (token.isEmpty()) {
       throw new VaultException(

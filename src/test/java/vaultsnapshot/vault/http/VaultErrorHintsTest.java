@@ -33,8 +33,9 @@ final class VaultErrorHintsTest {
   void missingTlsIsExplained() {
     URI address = URI.create("http://127.0.0.1:8200");
     String body = "Client sent an HTTP request to an HTTPS server.";
-    VaultResponse response = new VaultResponse(address, 400, Duration.ZERO, body);
-    assertThat(VaultErrorMapper.explain(response, VaultRequest.of(VaultOperation.JOIN)))
+    VaultResponse response =
+        new VaultResponse(VaultRequest.of(VaultOperation.JOIN), address, 400, Duration.ZERO, body);
+    assertThat(response.failure())
         .hasMessageEndingWith("an HTTPS server'. Use https:// in VAULT_ADDR");
   }
 }

@@ -1,26 +1,24 @@
-package vaultsnapshot.s3;
+package vaultsnapshot.errors;
 
 import java.util.Optional;
 import java.util.function.Function;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** An error that S3 returned. The SDK has null for each part that is missing. */
-record S3Answer(AwsServiceException error) {
-  /**
-   * Returns S3's error code, or for example {@code HTTP 403}, because answers to HEAD have none.
-   */
-  String code() {
+/** An error that an AWS service returned. The SDK has null for each part that is missing. */
+public record AwsAnswer(AwsServiceException error) {
+  /** Returns the error code, or for example {@code HTTP 403}, because answers to HEAD have none. */
+  public String code() {
     return part(AwsErrorDetails::errorCode)
         .filter(code -> !code.isBlank())
         .orElse("HTTP " + error.statusCode());
   }
 
-  String message() {
+  public String message() {
     return part(AwsErrorDetails::errorMessage).orElse("");
   }
 
-  Optional<String> header(String name) {
+  public Optional<String> header(String name) {
     return part(AwsErrorDetails::sdkHttpResponse).flatMap(all -> all.firstMatchingHeader(name));
   }
 
@@ -28,7 +26,7 @@ record S3Answer(AwsServiceException error) {
     return Optional.ofNullable(error.awsErrorDetails()).map(part);
   }
 
-  String describe() {
+  public String describe() {
     String message = message().isBlank() ? "" : " '" + message() + "'";
     String status = code().startsWith("HTTP ") ? "" : "HTTP " + error.statusCode() + ", ";
     String requestId = Optional.ofNullable(error.requestId()).orElse("none");
