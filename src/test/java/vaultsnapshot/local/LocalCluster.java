@@ -95,7 +95,7 @@ public final class LocalCluster implements AutoCloseable {
                 ports.get(2 * i),
                 ports.get(2 * i + 1),
                 ca,
-                changes,
+                raftTiming(count).andThen(changes),
                 keys));
       }
       ClusterKeys unsealKeys = initialize(nodes.getFirst(), keys.length > 0);
@@ -107,6 +107,17 @@ public final class LocalCluster implements AutoCloseable {
       folder.close();
       throw failure;
     }
+  }
+
+  /**
+   * Elections are faster than by default. With the factor 1, a leader steps down if a busy machine
+   * delays the other nodes by half a second, and in a restore it then seals itself.
+   */
+  private static Consumer<JsonObject> raftTiming(int nodes) {
+    return node ->
+        node.getAsJsonObject("storage")
+            .getAsJsonObject("raft")
+            .addProperty("performance_multiplier", nodes == 1 ? "1" : "3");
   }
 
   /** Returns the CA of the nodes' certificates. */
@@ -171,7 +182,15 @@ public final class LocalCluster implements AutoCloseable {
     List<Integer> ports = LoopbackPorts.free(2);
     String id = "node" + (nodes.size() + 1);
     LocalNode node =
-        new LocalNode(program, id, folder, ports.getFirst(), ports.getLast(), ca, _ -> {}, keys);
+        new LocalNode(
+            program,
+            id,
+            folder,
+            ports.getFirst(),
+            ports.getLast(),
+            ca,
+            raftTiming(nodes.size() + 1),
+            keys);
     join(node, leader());
     nodes.add(node);
     awaitVoters(nodes.size());

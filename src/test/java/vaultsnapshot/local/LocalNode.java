@@ -179,8 +179,6 @@ public final class LocalNode {
     Map<String, Object> raft = new HashMap<>();
     raft.put("path", dataFolder().toString());
     raft.put("node_id", id);
-    // The shortest election timeouts that Raft allows.
-    raft.put("performance_multiplier", "1");
     if (!leaders.isEmpty()) {
       raft.put("retry_join", leaders.stream().map(this::joinTo).toList());
     }
