@@ -67,6 +67,7 @@ final class NextSteps {
       return "No node needs a restart.";
     }
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
+        + (seal.isShamir() ? " Repeat its unseal command for each key." : "")
         + nodes.stream()
             .map(node -> "\n  " + restart(plan, node) + "\n  " + unseal(plan, node, seal))
             .collect(Collectors.joining());

@@ -95,6 +95,9 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
     Path file = createFile(context);
     try (OutputStream out = Files.newOutputStream(file)) {
       download(context, cluster, out);
+    } catch (IOException | InterruptedException failure) {
+      Files.delete(file);
+      throw failure;
     }
     return file.toString();
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -45,7 +46,7 @@ public final class Recovery {
   private final Map<String, Difference> kept = new ConcurrentSkipListMap<>();
   private final AtomicInteger comparisons = new AtomicInteger();
   private final AtomicInteger same = new AtomicInteger();
-  private final AtomicInteger recovered = new AtomicInteger();
+  private final Set<String> recovered = ConcurrentHashMap.newKeySet();
   private final UnrecoveredItems unrecovered = new UnrecoveredItems();
   private final Set<Mount> wholeMounts = new LinkedHashSet<>();
   private final Map<Selection, String> absent = new LinkedHashMap<>();
@@ -297,12 +298,15 @@ public final class Recovery {
               Difference confirmed = open.remove(target);
               if (confirmed != null) {
                 write(item, target, confirmed);
-                written.accept(recovered.get());
+                written.accept(recovered.size());
               }
             });
       }
     } catch (ExplainedException outage) {
-      open.keySet().forEach(path -> unrecovered.add(path, outage.getMessage()));
+      // This includes the writes that were under way.
+      chosen.keySet().stream()
+          .filter(path -> !recovered.contains(path))
+          .forEach(path -> unrecovered.add(path, outage.getMessage()));
     }
     return "Recovered %s.\n%s"
         .formatted(describeResult(), describeLosses() + describeDeleted())
@@ -310,9 +314,9 @@ public final class Recovery {
   }
 
   private String describeResult() {
-    return recovered.get() == size()
+    return recovered.size() == size()
         ? subject()
-        : "%d of %d entries".formatted(recovered.get(), size());
+        : "%d of %d entries".formatted(recovered.size(), size());
   }
 
   private void write(Item item, String path, Difference confirmed)
@@ -328,7 +332,7 @@ public final class Recovery {
               ? Difference.SAME
               : item.comparison().compare(path);
       if (left.state() == State.SAME) {
-        recovered.incrementAndGet();
+        recovered.add(path);
       } else {
         unrecovered.add(
             path,

@@ -11,8 +11,9 @@ import vaultsnapshot.text.Printable;
 public final class UnrecoveredItems {
   private final Map<String, String> reasons = new ConcurrentSkipListMap<>();
 
+  /** Keeps the first reason for each path. */
   void add(String path, String reason) {
-    reasons.put(path, reason);
+    reasons.putIfAbsent(path, reason);
   }
 
   public boolean isEmpty() {

@@ -247,7 +247,7 @@ public final class Restore {
       return;
     }
     throw new ExplainedException(
-        "%s sealed itself while it applied the snapshot, and no other node is active. Its log says why, for example a full disk, or an audit device that can't write its file. Fix the cause, restart and unseal all nodes, and check the data."
+        "%s sealed itself while it applied the snapshot, and no other node is active. Its log says why, for example a full disk, a lost leadership, or an audit device that can't write its file. Fix the cause, restart and unseal all nodes, and check the data."
             .formatted(target.address()));
   }
 

@@ -108,7 +108,7 @@ public record TargetCluster(
         .flatMap(List::stream)
         // Through a tunnel, VAULT_ADDR is this machine, which says nothing about the cluster.
         .filter(address -> local || !VaultAddressParser.isLoopback(address))
-        .map(URI::getHost)
+        .map(VaultAddressParser::host)
         .distinct()
         .toList();
   }

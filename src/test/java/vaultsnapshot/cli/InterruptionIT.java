@@ -34,7 +34,7 @@ import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.Relay;
 import vaultsnapshot.local.Waiting;
 
-/** Presses Ctrl-C while Vault sends or receives a snapshot. */
+/** Presses Ctrl-C or breaks the connection while Vault sends or receives a snapshot. */
 final class InterruptionIT {
   private static final int INTERRUPTED = 130;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -126,6 +126,17 @@ final class InterruptionIT {
     assertThat(result.err())
         .contains("The node accepted the snapshot")
         .endsWith("\nInterrupted.\n");
+  }
+
+  /** Half a file would look like the way back. */
+  @Test
+  void brokenBackupBeforeARestoreLeavesNoFile() throws IOException {
+    vault.answer(
+        FakeVault.SNAPSHOT, cut(snapshot(), SNAPSHOT.length / 2, new SocketEffect.CloseSocket()));
+    Path file = Files.write(folder.resolve("downloaded.snap"), SNAPSHOT);
+    Result result = cli(vault.address()).run("restore", file.toString(), "--confirm", "prod");
+    assertThat(result.err()).contains("The cluster was not changed.", "the download stopped");
+    assertThat(folder).isDirectoryNotContaining("glob:**before-restore.snap");
   }
 
   private static MockResponse snapshot() {

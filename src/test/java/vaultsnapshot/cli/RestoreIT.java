@@ -228,6 +228,16 @@ final class RestoreIT {
         .contains(staging.vaultAddress() + " isn't new", "secrets engines test/", "VAULT_ADDR");
   }
 
+  /** Docker Compose creates such names, and Java's {@code URI} has no host for them. */
+  @Test
+  void hostNameMayHaveAnUnderscore() {
+    try (LocalCluster named =
+        LocalCluster.startAdvertising(URI.create("https://vault_1.invalid:8200"), 1)) {
+      Result asked = cli(named, "new").run("restore", stagingSnapshot.toString(), "--new-cluster");
+      assertThat(asked.err()).contains("add --confirm vault_1.invalid");
+    }
+  }
+
   @Test
   void otherSealIsExplained() {
     try (LocalCluster shamir = LocalCluster.start(1)) {

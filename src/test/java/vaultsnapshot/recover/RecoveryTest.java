@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.recover.Difference.State;
+import vaultsnapshot.tasks.Step;
 import vaultsnapshot.vault.http.VaultException;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
@@ -137,6 +139,20 @@ final class RecoveryTest {
   }
 
   @Test
+  void writeThatAnOutageCutsOffIsNamed() throws Exception {
+    snapshot.putAll(Map.of("kv/hanging", "old", "kv/outage", "old"));
+    Step sealed =
+        () -> {
+          throw VaultException.temporary("Vault is sealed.");
+        };
+    IntStream.range(0, 100).forEach(i -> snapshot.put("kv/outage" + i, "old"));
+    Recovery recovery = new Recovery(List.of(), false, sealed, _ -> {});
+    recovery.add(select("kv/"), List.of(), items());
+    recovery.write(progress::add);
+    assertThat(recovery.unrecovered().describe()).contains("Not recovered: 102", "kv/hanging");
+  }
+
+  @Test
   void absentPathIsExplained() {
     snapshot.putAll(Map.of("pki/issuer/a", "old", "pki/issuer/b", "old"));
     assertThatThrownBy(() -> recover("pki/issuer/c", false))
@@ -182,7 +198,10 @@ final class RecoveryTest {
         : new Difference(State.LOSES_VALUE, present.hashCode(), List.of("change the value"));
   }
 
-  private void write(String target, String value) throws IOException {
+  private void write(String target, String value) throws IOException, InterruptedException {
+    if (target.contains("hanging")) {
+      Thread.sleep(Duration.ofMinutes(1));
+    }
     if (target.contains("denied")) {
       throw new ExplainedException("Permission denied.");
     }
