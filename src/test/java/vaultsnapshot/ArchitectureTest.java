@@ -28,6 +28,7 @@ final class ArchitectureTest {
           "vault.discovery",
           "vault.login",
           "vault.http",
+          "contents.rewrite",
           "contents",
           "archive",
           "stream",

@@ -14,7 +14,7 @@ import vaultsnapshot.archive.SnapshotMeta;
 import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SnapshotOrigin;
-import vaultsnapshot.contents.SnapshotRewriter.Purpose;
+import vaultsnapshot.contents.rewrite.SnapshotRewriter.Purpose;
 import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.restore.PlainRestore;
 import vaultsnapshot.restore.Replacement;

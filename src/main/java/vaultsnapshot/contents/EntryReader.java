@@ -9,7 +9,7 @@ import java.util.Optional;
 import vaultsnapshot.archive.ArchiveReader;
 
 /** Reads the entries of an archive, one at a time. */
-final class EntryReader implements Closeable {
+public final class EntryReader implements Closeable {
   private final InputStream in;
   private final ArchiveReader archive;
   private byte[] bytes = {};
@@ -20,13 +20,13 @@ final class EntryReader implements Closeable {
   private ProtobufMessage entry = ProtobufMessage.parse(bytes);
 
   /** Closing the reader closes {@code in}. */
-  EntryReader(InputStream in) throws IOException {
+  public EntryReader(InputStream in) throws IOException {
     this.in = in;
     this.archive = new ArchiveReader(in);
   }
 
   /** Returns the archive, to read what stands before and after the entries. */
-  ArchiveReader archive() {
+  public ArchiveReader archive() {
     return archive;
   }
 
@@ -34,7 +34,7 @@ final class EntryReader implements Closeable {
    * Moves to the next entry whose key begins with {@code prefix}. Returns false if there is none.
    * Entries are sorted by the bytes of their keys, so it needn't read the rest of the archive.
    */
-  boolean next(String prefix) throws IOException {
+  public boolean next(String prefix) throws IOException {
     byte[] wanted = prefix.getBytes(StandardCharsets.UTF_8);
     while (isAhead || read()) {
       byte[] key = entry.bytes(1);
@@ -63,15 +63,15 @@ final class EntryReader implements Closeable {
   }
 
   /** Returns the entry as it is stored. */
-  byte[] entry() {
+  public byte[] entry() {
     return bytes;
   }
 
-  String key() {
+  public String key() {
     return entry.text(1);
   }
 
-  byte[] value() {
+  public byte[] value() {
     return entry.bytes(2);
   }
 

@@ -17,7 +17,7 @@ import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.text.Json;
 
 /** Decrypts entries. Every 'vault operator rotate' adds a key to the cluster's keyring. */
-final class Keyring implements AutoCloseable {
+public final class Keyring implements AutoCloseable {
   /** The entry that contains the keyring, encrypted with the root key. */
   static final String ENTRY = "core/keyring";
 
@@ -49,7 +49,7 @@ final class Keyring implements AutoCloseable {
     return value.length > HEADER_BYTES && value[0] == 0;
   }
 
-  byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
+  public byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
     byte[] key = isEncrypted(value) ? keys.get(ByteBuffer.wrap(value).getInt()) : null;
     if (key == null) {
       throw new DamagedArchiveException(
@@ -59,7 +59,7 @@ final class Keyring implements AutoCloseable {
   }
 
   /** Encrypts with the newest key. */
-  byte[] encrypt(String entryKey, byte[] content) {
+  public byte[] encrypt(String entryKey, byte[] content) {
     int newest = Collections.max(keys.keySet());
     byte[] key = keys.getOrDefault(newest, new byte[0]);
     byte[] encrypted = AesGcm.encrypt(key, content, entryKey.getBytes(StandardCharsets.UTF_8));
@@ -75,7 +75,7 @@ final class Keyring implements AutoCloseable {
    *
    * @param name the entry's key or the secret's path, for the error message
    */
-  static JsonObject parse(String name, byte[] content) throws IOException {
+  public static JsonObject parse(String name, byte[] content) throws IOException {
     byte[] json = content;
     if (content.length > 0 && content[0] == 'G') {
       json =

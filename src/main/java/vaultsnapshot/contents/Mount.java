@@ -61,7 +61,7 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** Returns the folder of its entries in its namespace. */
-  String folder() {
+  public String folder() {
     return rootType().equals("system") ? "sys/" : (isLogin() ? "auth/" : "logical/") + uuid() + "/";
   }
 
@@ -75,7 +75,7 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** In namespaces, the names of some types have a prefix. */
-  String rootType() {
+  public String rootType() {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
@@ -132,7 +132,7 @@ public record Mount(String table, JsonObject description) {
   }
 
   /** Returns the folder of its entries, below {@code logical/} or {@code auth/}. */
-  String uuid() {
+  public String uuid() {
     return description.get("uuid").getAsString();
   }
 
@@ -142,7 +142,7 @@ public record Mount(String table, JsonObject description) {
    *
    * @param key the entry's key in the folder
    */
-  boolean isOwnWork(String key) {
+  public boolean isOwnWork(String key) {
     // In these engines, users choose the keys.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
         && OWN_WORK.matcher(key).lookingAt();

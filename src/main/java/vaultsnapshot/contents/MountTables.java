@@ -17,14 +17,14 @@ import vaultsnapshot.text.Json;
  *
  * @param folder the folder of a namespace; empty for the root namespace
  */
-record MountTables(OpenSnapshot snapshot, String folder) {
-  static final String ENTRIES = "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
+public record MountTables(OpenSnapshot snapshot, String folder) {
+  public static final String ENTRIES = "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
 
-  static final List<String> TABLES =
+  public static final List<String> TABLES =
       List.of("core/mounts", "core/local-mounts", "core/auth", "core/local-auth");
 
   /** Returns all engines and login methods. */
-  List<Mount> mounts() throws IOException {
+  public List<Mount> mounts() throws IOException {
     List<Mount> mounts = new ArrayList<>();
     for (String table : TABLES) {
       entries(table).values().forEach(mounts::addAll);
@@ -33,16 +33,16 @@ record MountTables(OpenSnapshot snapshot, String folder) {
   }
 
   /** Returns whether the cluster stores its tables in Vault's form. */
-  boolean haveVaultsForm() {
+  public boolean haveVaultsForm() {
     return haveVaultsForm(snapshot.entries().keySet());
   }
 
-  static boolean haveVaultsForm(Set<String> keys) {
+  public static boolean haveVaultsForm(Set<String> keys) {
     return keys.contains(TABLES.getFirst());
   }
 
   /** Returns the mounts of a table by the keys of the entries that contain them. */
-  Map<String, List<Mount>> entries(String table) throws IOException {
+  public Map<String, List<Mount>> entries(String table) throws IOException {
     Map<String, List<Mount>> entries = new TreeMap<>();
     for (String key : snapshot.keys(folder + table)) {
       if ((key + "/").startsWith(folder + table + "/")) {

@@ -17,7 +17,7 @@ import vaultsnapshot.text.Printable;
  * <p>OpenBao repeats the structure of the whole snapshot below {@code namespaces/UUID/}.
  */
 public final class Namespace {
-  static final String LIST = "core/namespaces/";
+  public static final String LIST = "core/namespaces/";
 
   private final OpenSnapshot snapshot;
   private final String folder;
@@ -59,7 +59,7 @@ public final class Namespace {
   }
 
   /** Returns the folders of all namespaces by their paths, except those below one with own keys. */
-  static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
+  public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
     Map<String, String> folders = new TreeMap<>();
     addChildren(snapshot, "", folders);
     return folders;
@@ -78,7 +78,7 @@ public final class Namespace {
   }
 
   /** Returns whether the cluster's keys don't open the namespace. */
-  static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
+  public static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
     return snapshot.entries().containsKey(folder + Keyring.ENTRY);
   }
 
@@ -92,7 +92,7 @@ public final class Namespace {
   }
 
   /** Returns the engines and login methods. */
-  List<Mount> mounts() {
+  public List<Mount> mounts() {
     return mounts;
   }
 
@@ -135,12 +135,12 @@ public final class Namespace {
   }
 
   /** Returns the folder of the namespace itself. It is empty for the root namespace. */
-  String folder() {
+  public String folder() {
     return folder;
   }
 
   /** Returns the folder of the entries of an engine or login method. */
-  String folderOf(Mount mount) {
+  public String folderOf(Mount mount) {
     return folder + mount.folder();
   }
 

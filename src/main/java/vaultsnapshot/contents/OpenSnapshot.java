@@ -32,7 +32,7 @@ public record OpenSnapshot(
     byte[] sealKey,
     List<byte[]> unsealKeys)
     implements AutoCloseable {
-  static final String CLUSTER = "core/cluster/local/info";
+  public static final String CLUSTER = "core/cluster/local/info";
 
   /** Returns all secrets engines and login methods. */
   public List<Mount> mounts() throws IOException {
@@ -55,7 +55,7 @@ public record OpenSnapshot(
   }
 
   /** Returns the paths that {@link #namespace} accepts, also the empty one. */
-  List<String> readableNamespaces() throws IOException {
+  public List<String> readableNamespaces() throws IOException {
     return Stream.concat(
             Stream.of(""),
             Namespace.folders(this).entrySet().stream()
@@ -97,23 +97,23 @@ public record OpenSnapshot(
   }
 
   /** Returns the keys of those {@link #entries} that begin with {@code prefix}. */
-  Set<String> keys(String prefix) {
+  public Set<String> keys(String prefix) {
     return entries.subMap(prefix, prefix + Character.MAX_VALUE).keySet();
   }
 
   /** Returns the decrypted content of one of {@link #entries}. */
-  Optional<byte[]> content(String key) throws DamagedArchiveException {
+  public Optional<byte[]> content(String key) throws DamagedArchiveException {
     byte[] value = entries.get(key);
     return value == null ? Optional.empty() : Optional.of(keyring.decrypt(key, value));
   }
 
   /** Decrypts an entry that contains JSON. */
-  JsonObject json(String key, byte[] value) throws IOException {
+  public JsonObject json(String key, byte[] value) throws IOException {
     return Keyring.parse(key, keyring.decrypt(key, value));
   }
 
   /** Returns the decrypted JSON of one of {@link #entries}. */
-  Optional<JsonObject> json(String key) throws IOException {
+  public Optional<JsonObject> json(String key) throws IOException {
     byte[] value = entries.get(key);
     return value == null ? Optional.empty() : Optional.of(json(key, value));
   }

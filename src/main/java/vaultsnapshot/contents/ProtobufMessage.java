@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads a protobuf message. Fields have numbers, and missing fields are 0 or empty. */
-final class ProtobufMessage {
+public final class ProtobufMessage {
   private final Map<Integer, Long> numbers = new HashMap<>();
   private final Map<Integer, List<byte[]>> texts = new HashMap<>();
 
@@ -85,13 +85,13 @@ final class ProtobufMessage {
     return copy.toByteArray();
   }
 
-  static void writeBytes(ByteArrayOutputStream out, int field, byte[] value) {
+  public static void writeBytes(ByteArrayOutputStream out, int field, byte[] value) {
     writeNumber(out, field << 3 | 2);
     writeNumber(out, value.length);
     out.writeBytes(value);
   }
 
-  static void writeNumber(ByteArrayOutputStream out, long number) {
+  public static void writeNumber(ByteArrayOutputStream out, long number) {
     long rest = number;
     for (; rest > 0x7f; rest >>>= 7) {
       out.write((int) (rest & 0x7f) | 0x80);

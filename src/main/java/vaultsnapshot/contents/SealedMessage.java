@@ -12,7 +12,7 @@ import java.util.Optional;
  * encrypted AES key. With Shamir, the ciphertext begins with the nonce.
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
-record SealedMessage(byte[] bytes) {
+public record SealedMessage(byte[] bytes) {
   private static final int CIPHERTEXT = 1;
   private static final int NONCE = 2;
   private static final int KEY_INFORMATION = 5;
@@ -49,7 +49,7 @@ record SealedMessage(byte[] bytes) {
   }
 
   /** Returns a message with other content that the same key opens. */
-  SealedMessage withContent(byte[] content, byte[] key) {
+  public SealedMessage withContent(byte[] content, byte[] key) {
     byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
     int nonceBytes = ProtobufMessage.parse(bytes).bytes(NONCE).length;
     return new SealedMessage(

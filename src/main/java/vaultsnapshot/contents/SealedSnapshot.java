@@ -20,8 +20,8 @@ import vaultsnapshot.errors.ExplainedException;
 /** Decrypts a snapshot. Verify its archive first. */
 public final class SealedSnapshot {
   static final String SEAL_CONFIG = "core/seal-config";
-  static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
-  static final String OTHER_CLUSTER =
+  public static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
+  public static final String OTHER_CLUSTER =
       "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.";
 
   /**

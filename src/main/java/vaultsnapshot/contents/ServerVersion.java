@@ -21,7 +21,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
   private static final String VERSIONS = "core/versions/";
 
   /** Reads the version that was installed last. */
-  static ServerVersion of(OpenSnapshot snapshot) throws IOException {
+  public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
     Instant newest = Instant.MIN;
     Optional<Version> number = Optional.empty();
     for (String key : snapshot.keys(VERSIONS)) {
@@ -58,7 +58,7 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
    *
    * @throws IOException if it can't
    */
-  void requireReadable(OpenSnapshot snapshot) throws IOException {
+  public void requireReadable(OpenSnapshot snapshot) throws IOException {
     ServerVersion other = of(snapshot);
     if (other.isEnterprise()) {
       throw new ExplainedException(

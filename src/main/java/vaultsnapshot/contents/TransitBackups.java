@@ -60,7 +60,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
    *
    * @return false if that product doesn't have the type
    */
-  static boolean convert(JsonObject policy, boolean toOpenBao) {
+  public static boolean convert(JsonObject policy, boolean toOpenBao) {
     int type = policy.get("type").getAsInt();
     if (type == (toOpenBao ? VAULTS_HMAC : OPENBAOS_HMAC)) {
       policy.addProperty("type", toOpenBao ? OPENBAOS_HMAC : VAULTS_HMAC);

@@ -2,7 +2,7 @@ package vaultsnapshot.restore;
 
 import java.io.IOException;
 import java.io.InputStream;
-import vaultsnapshot.contents.RewriteReport;
+import vaultsnapshot.contents.rewrite.RewriteReport;
 import vaultsnapshot.tasks.Task;
 
 /** Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens. */

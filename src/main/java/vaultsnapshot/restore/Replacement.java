@@ -1,7 +1,7 @@
 package vaultsnapshot.restore;
 
 import java.io.IOException;
-import vaultsnapshot.contents.RewriteReport;
+import vaultsnapshot.contents.rewrite.RewriteReport;
 
 /** The data that replaces that of a cluster: a snapshot as it is, or rewritten for the cluster. */
 public interface Replacement {

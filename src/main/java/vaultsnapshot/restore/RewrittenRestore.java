@@ -3,9 +3,9 @@ package vaultsnapshot.restore;
 import java.io.IOException;
 import java.util.function.Predicate;
 import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.RewriteReport;
-import vaultsnapshot.contents.RewrittenArchive;
-import vaultsnapshot.contents.SnapshotRewriter;
+import vaultsnapshot.contents.rewrite.RewriteReport;
+import vaultsnapshot.contents.rewrite.RewrittenArchive;
+import vaultsnapshot.contents.rewrite.SnapshotRewriter;
 
 /**
  * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its own

@@ -23,7 +23,7 @@ import vaultsnapshot.archive.DamagedArchiveException;
 import vaultsnapshot.fakes.SyntheticSnapshot;
 
 /** Changes snapshots as an attacker would, with correct checksums. */
-final class ChangedSnapshotTest {
+public final class ChangedSnapshotTest {
   private static final String V1 = "logical/6f46ce53-a2d3-29dd-d83e-2e506389f13a/";
 
   @Test
@@ -61,7 +61,7 @@ final class ChangedSnapshotTest {
   }
 
   /** Returns {@code snapshot.snap} with changed entries and correct checksums. */
-  static byte[] change(Consumer<SortedMap<String, byte[]>> change, boolean sealAgain)
+  public static byte[] change(Consumer<SortedMap<String, byte[]>> change, boolean sealAgain)
       throws IOException, GeneralSecurityException {
     SortedMap<String, byte[]> entries = new TreeMap<>();
     byte[] sealedSums;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.contents.rewrite.SnapshotRewriter;
 import vaultsnapshot.text.Json;
 
 /** Compares the secrets in snapshots with recorded responses of the server's API. */

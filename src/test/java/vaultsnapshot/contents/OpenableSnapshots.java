@@ -41,7 +41,7 @@ public final class OpenableSnapshots {
     }
   }
 
-  static byte[] read(String name) {
+  public static byte[] read(String name) {
     try {
       return Files.readAllBytes(file(name));
     } catch (IOException failure) {
@@ -49,7 +49,7 @@ public final class OpenableSnapshots {
     }
   }
 
-  static SealedSnapshot sealed(byte[] archive) throws IOException {
+  public static SealedSnapshot sealed(byte[] archive) throws IOException {
     return new SealedSnapshot(() -> new ByteArrayInputStream(archive));
   }
 
@@ -62,17 +62,17 @@ public final class OpenableSnapshots {
   }
 
   /** Returns the combined key of {@code snapshot.snap}. */
-  static byte[] shamirKey() throws IOException {
+  public static byte[] shamirKey() throws IOException {
     return combine(shares().subList(0, 3).toArray(String[]::new));
   }
 
   /** Opens {@code snapshot.snap}. */
-  static OpenSnapshot openBao() throws IOException {
+  public static OpenSnapshot openBao() throws IOException {
     return sealed(read("snapshot.snap")).unseal(SealKeyUnwrapper.of(shamirKey()));
   }
 
   /** Opens {@code vault-1.15.3.snap}. */
-  static OpenSnapshot vault() throws IOException {
+  public static OpenSnapshot vault() throws IOException {
     String[] keys =
         json("vault-1.15.3.json").getAsJsonArray("unseal_keys_b64").asList().stream()
             .limit(3)
@@ -88,7 +88,7 @@ public final class OpenableSnapshots {
   }
 
   /** Returns the key that the test cluster's simulated KMS returned. */
-  static byte[] decryptWithKms(String keyId, byte[] wrappedKey) {
+  public static byte[] decryptWithKms(String keyId, byte[] wrappedKey) {
     JsonObject keys = json("awskms-keys.json").getAsJsonObject("awskms");
     return decode(keys.get(Base64.getEncoder().encodeToString(wrappedKey)).getAsString());
   }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.contents.rewrite.SnapshotRewriter;
 import vaultsnapshot.errors.ExplainedException;
 
 /** Reads snapshots of old clusters, and refuses those of Vault Enterprise. */

@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,9 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.contents.ServerVersion;
 
 final class ProductConversionTest {
   private final RewriteReport report = new RewriteReport();

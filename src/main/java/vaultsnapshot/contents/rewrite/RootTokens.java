@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import vaultsnapshot.archive.Sha256;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.OpenSnapshot;
 
 /**
  * Adds the root tokens of a cluster to the data of another one. Each cluster stores its tokens

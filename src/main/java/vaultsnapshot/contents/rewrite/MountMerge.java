@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,6 +10,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.archive.DamagedArchiveException;
 import vaultsnapshot.archive.Sha256;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.MountTables;
+import vaultsnapshot.contents.Namespace;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.SealedSnapshot;
+import vaultsnapshot.contents.ServerVersion;
 import vaultsnapshot.errors.ExplainedException;
 
 /**

@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.contents.ChangedSnapshotTest;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.Keyring;
+import vaultsnapshot.contents.MountTables;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.contents.SealKeyUnwrapper;
+import vaultsnapshot.contents.SealedSnapshot;
 
 final class SnapshotRewriterTest {
   @Test

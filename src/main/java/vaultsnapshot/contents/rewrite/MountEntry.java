@@ -1,6 +1,8 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonObject;
+import vaultsnapshot.contents.Content;
+import vaultsnapshot.contents.Mount;
 
 /**
  * An entry of a secrets engine or login method, or of {@code sys/}.

@@ -1,9 +1,13 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.SealedMessage;
+import vaultsnapshot.contents.SealedSnapshot;
+import vaultsnapshot.contents.ServerVersion;
 import vaultsnapshot.errors.ExplainedException;
 
 /**

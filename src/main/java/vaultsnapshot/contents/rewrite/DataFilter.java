@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -10,7 +10,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.contents.SnapshotRewriter.Purpose;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.MountTables;
+import vaultsnapshot.contents.Namespace;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.ServerVersion;
+import vaultsnapshot.contents.rewrite.SnapshotRewriter.Purpose;
 import vaultsnapshot.text.Json;
 
 /**

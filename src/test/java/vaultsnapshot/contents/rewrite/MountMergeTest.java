@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,6 +21,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.archive.ArchiveVerifier;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.contents.SealKeyUnwrapper;
 import vaultsnapshot.errors.ExplainedException;
 
 /** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */

@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +18,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.archive.Verification;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.contents.SealKeyUnwrapper;
+import vaultsnapshot.contents.SealedSnapshot;
+import vaultsnapshot.contents.ShamirShares;
 import vaultsnapshot.local.BaoApi;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.LocalNode;

@@ -1,8 +1,11 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.Namespace;
+import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.text.Printable;

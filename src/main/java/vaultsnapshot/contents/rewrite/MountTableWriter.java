@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.MountTables;
 import vaultsnapshot.text.Json;
 
 /** Changes the lists of a namespace's secrets engines and login methods. */

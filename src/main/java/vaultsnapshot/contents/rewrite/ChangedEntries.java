@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.OpenSnapshot;
 
 /** The entries of a snapshot with some changes. All others stay encrypted as they are. */
 final class ChangedEntries implements RewrittenArchive.Entries {

@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import vaultsnapshot.contents.ServerVersion;
+import vaultsnapshot.contents.TransitBackups;
 import vaultsnapshot.text.Json;
 
 /** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */

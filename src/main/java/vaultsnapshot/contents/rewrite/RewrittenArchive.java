@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -9,6 +9,9 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import vaultsnapshot.archive.ArchiveWriter;
+import vaultsnapshot.contents.EntryReader;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.ProtobufMessage;
 import vaultsnapshot.text.Json;
 
 /**

@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import java.util.List;
 import java.util.Map;

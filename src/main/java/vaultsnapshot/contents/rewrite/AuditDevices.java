@@ -1,4 +1,4 @@
-package vaultsnapshot.contents;
+package vaultsnapshot.contents.rewrite;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -7,7 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.contents.SnapshotRewriter.Purpose;
+import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.rewrite.SnapshotRewriter.Purpose;
 import vaultsnapshot.text.Json;
 
 /**
