@@ -294,6 +294,7 @@ final class RecoverIT {
 
   /** Vault accepts deep nesting, and its answers must not look like a missing secret. */
   @Test
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // The command reads single bytes.
   void unversionedSecretIsOverwrittenOnlyOnRequest() {
     mount(api, "plain", "1");
     api.post("plain/app", nested("old"));

@@ -34,7 +34,7 @@ final class FakeSsh implements AutoCloseable {
 
   /** Starts, stops or restarts a node. The path for the first one is {@code /1/restart}. */
   private MockResponse answer(RecordedRequest request) {
-    String[] path = request.getTarget().split("/");
+    String[] path = request.getTarget().split("/", -1);
     LocalNode node = nodes.get(Integer.parseInt(path[1]) - 1);
     if (!path[2].equals("start")) {
       node.kill();

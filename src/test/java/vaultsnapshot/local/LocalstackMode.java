@@ -7,6 +7,7 @@ enum LocalstackMode {
   PROCESS(LocalstackProcess::start),
   DOCKER(LocalstackInDocker::start);
 
+  @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
   private final Function<LocalCa, LocalstackServer> starter;
 
   LocalstackMode(Function<LocalCa, LocalstackServer> starter) {

@@ -2,6 +2,7 @@ package vaultsnapshot.local;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +89,8 @@ public final class PostgresServer implements AutoCloseable {
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     psql.environment().putAll(Map.of("PGPASSWORD", password, "PGDATABASE", "postgres"));
     try {
-      return new String(psql.start().getInputStream().readAllBytes()).strip();
+      return new String(psql.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+          .strip();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

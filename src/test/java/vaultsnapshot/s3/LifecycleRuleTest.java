@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
-import software.amazon.awssdk.services.s3.model.LifecycleRule.Builder;
 
 final class LifecycleRuleTest {
   @ParameterizedTest
@@ -42,7 +41,7 @@ final class LifecycleRuleTest {
         .isTrue();
   }
 
-  private static Builder rule() {
+  private static software.amazon.awssdk.services.s3.model.LifecycleRule.Builder rule() {
     return software.amazon.awssdk.services.s3.model.LifecycleRule.builder();
   }
 }

@@ -20,6 +20,7 @@ import vaultsnapshot.config.Secret;
 import vaultsnapshot.config.VaultSettings;
 import vaultsnapshot.fakes.FakeVault;
 import vaultsnapshot.local.Relay;
+import vaultsnapshot.stream.BulkReadInputStream;
 import vaultsnapshot.vault.http.UnclearChangeException;
 import vaultsnapshot.vault.http.VaultException;
 import vaultsnapshot.vault.http.VaultOperation;
@@ -94,9 +95,9 @@ final class RaftRestoreTest {
     assertThatThrownBy(() ->
             restore(
                 TestVaultClient.settings(node.address()),
-                new InputStream() {
+                new BulkReadInputStream() {
                   @Override
-                  public int read() throws IOException {
+                  public int read(byte[] buffer, int offset, int length) throws IOException {
                     throw new IOException("s3 broke");
                   }
                 },
