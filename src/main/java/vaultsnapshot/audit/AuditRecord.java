@@ -92,7 +92,7 @@ record AuditRecord(
   static AuditRecord fromJson(String key, String text) throws InvalidInputException {
     try {
       return RecordJson.read(Json.object(text).orElseThrow(), AuditRecord.class);
-    } catch (RuntimeException unreadable) { // Gson wraps what a record's constructor throws
+    } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw new InvalidInputException(
           key, "the audit's record is damaged: " + unreadable.getMessage());
     }

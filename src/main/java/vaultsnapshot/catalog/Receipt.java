@@ -219,7 +219,7 @@ public record Receipt(
     }
     try {
       return RecordJson.read(parts, Receipt.class);
-    } catch (RuntimeException unreadable) { // Gson wraps what a record's constructor throws
+    } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw invalid(subject, "is damaged: " + unreadable.getMessage());
     }
   }

@@ -79,6 +79,7 @@ public record SnapshotCatalog(Bucket bucket) {
     for (S3Object object : objects) {
       Optional<SnapshotName> name = SnapshotName.parse(cluster, object.key());
       if (name.isPresent()) {
+        // The receipts that remain have no snapshot.
         boolean hasReceipt = receipts.remove(name.get());
         String storage = Objects.requireNonNullElse(object.storageClassAsString(), "STANDARD");
         all.add(

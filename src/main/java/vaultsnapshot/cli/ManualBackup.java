@@ -65,7 +65,7 @@ final class ManualBackup {
               Optional.empty(),
               Optional.of(label),
               UUID.randomUUID().toString());
-      return new Backup(dependencies).run(request, deadline, Deadlines.cleanUp(deadline));
+      return new Backup(dependencies).run(request, deadline, deadline.plus(Deadlines.CLEANUP));
     }
   }
 }

@@ -95,8 +95,8 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
     Path file = createFile(context);
     try (OutputStream out = Files.newOutputStream(file)) {
       download(context, cluster, out);
-    } catch (IOException | InterruptedException failure) {
-      Files.delete(file);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      file.toFile().delete();
       throw failure;
     }
     return file.toString();

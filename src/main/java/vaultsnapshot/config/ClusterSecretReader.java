@@ -130,9 +130,9 @@ final class ClusterSecretReader {
   }
 
   private Optional<ClientCertificate> clientCertificate(boolean required) {
-    Optional<String> certificate = text("client_cert");
+    List<X509Certificate> chain = certificates("client_cert");
     Optional<String> key = text("client_key");
-    if (certificate.isEmpty() && key.isEmpty() && !required) {
+    if (!has("client_cert") && key.isEmpty() && !required) {
       return Optional.empty();
     }
     for (String name : List.of("client_cert", "client_key")) {
@@ -140,7 +140,6 @@ final class ClusterSecretReader {
         problems.add(naming.apply(name), "is missing. A client certificate needs both");
       }
     }
-    List<X509Certificate> chain = certificates("client_cert");
     return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
         .filter(_ -> !chain.isEmpty())
         .map(privateKey -> new ClientCertificate(chain, privateKey));

@@ -12,7 +12,7 @@ public interface Content<T> {
 
   /** Receives contents with their names, one at a time. */
   @FunctionalInterface
-  interface Receiver<T> {
+  interface Visitor<T> {
     void accept(String name, Content<T> content) throws IOException, InterruptedException;
   }
 }

@@ -35,12 +35,12 @@ final class KvMetadata {
    * @param takenAt the archive's time, which is rounded to seconds
    */
   boolean isDeleted(Instant takenAt) {
-    Instant end = takenAt.plusSeconds(1);
-    return version(currentVersion())
-        .filter(version -> version.number(3) == 0)
-        .map(version -> version.message(2))
-        .filter(deletion -> time(deletion).isEmpty() || instant(deletion).isAfter(end))
-        .isEmpty();
+    Optional<ProtobufMessage> current = version(currentVersion());
+    if (current.isEmpty() || current.get().number(3) != 0) {
+      return true;
+    }
+    ProtobufMessage deletion = current.get().message(2);
+    return !time(deletion).isEmpty() && !instant(deletion).isAfter(takenAt.plusSeconds(1));
   }
 
   private Optional<ProtobufMessage> version(long number) {
@@ -61,19 +61,16 @@ final class KvMetadata {
 
   /** Returns the {@code metadata} that Vault's API returns for this version, if it exists. */
   Optional<JsonObject> describe(long number) {
-    return version(number)
-        .map(version ->
-            Json.of(
-                "created_time",
-                time(version.message(1)),
-                "custom_metadata",
-                custom().isEmpty() ? JsonNull.INSTANCE : custom(),
-                "deletion_time",
-                time(version.message(2)),
-                "destroyed",
-                version.number(3) == 1,
-                "version",
-                number));
+    return version(number).map(version -> describe(number, version));
+  }
+
+  private JsonObject describe(long number, ProtobufMessage version) {
+    JsonObject description = Json.of("created_time", time(version.message(1)));
+    description.add("custom_metadata", custom().isEmpty() ? JsonNull.INSTANCE : custom());
+    description.addProperty("deletion_time", time(version.message(2)));
+    description.addProperty("destroyed", version.number(3) == 1);
+    description.addProperty("version", number);
+    return description;
   }
 
   /** Returns when a version was written, or an empty text if it doesn't exist. */

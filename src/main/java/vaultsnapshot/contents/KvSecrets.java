@@ -76,13 +76,13 @@ public record KvSecrets(Namespace namespace) {
    * @return the paths of the deleted secrets
    * @throws MissingFromSnapshotException if there is none
    */
-  public List<String> readFolder(String folder, Content.Receiver<KvSecret> receiver)
+  public List<String> readFolder(String folder, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(folder);
     String names = folder.substring(mount.path().length());
     AtomicInteger found = new AtomicInteger();
     List<String> deleted = new ArrayList<>();
-    Content.Receiver<KvSecret> counter =
+    Content.Visitor<KvSecret> counter =
         (path, secret) -> {
           found.incrementAndGet();
           receiver.accept(path, secret);
@@ -112,7 +112,7 @@ public record KvSecrets(Namespace namespace) {
     return deleted;
   }
 
-  private void readUnversioned(KvMount mount, String names, Content.Receiver<KvSecret> receiver)
+  private void readUnversioned(KvMount mount, String names, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
       while (reader.next(mount.storage() + names)) {

@@ -42,7 +42,7 @@ final class KvVersions {
   }
 
   /** Reads one version of each chosen secret. Also names those whose data is missing. */
-  void read(Choice choice, Content.Receiver<KvSecret> receiver)
+  void read(Choice choice, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
       while (reader.next(mount.storage())) {

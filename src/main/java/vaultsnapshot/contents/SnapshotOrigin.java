@@ -34,7 +34,9 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     }
   }
 
-  /** Reads enough of an archive to know the seal and the product, without verifying it. */
+  /**
+   * Reads an archive's {@code core/}, which shows seal, product and version, without verifying it.
+   */
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {

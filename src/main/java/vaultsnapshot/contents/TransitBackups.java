@@ -19,7 +19,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   private static final int VAULTS_HMAC = 11;
 
   /** Reads all keys that users created, for OpenBao or for Vault. */
-  public void readFor(boolean openBao, Content.Receiver<JsonObject> receiver)
+  public void readFor(boolean openBao, Content.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
     String folder = namespace.folderOf(engine);
     try (EntryReader archives = namespace.open();

@@ -52,14 +52,15 @@ record KvItems(
           "--to contains a part of the API's path. Type %s."
               .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
     }
-    JsonObject config = engine.exists() ? Json.of() : engineSettings;
-    if (engine.exists() && engine.isVersioned()) {
-      config =
-          Task.unlessRefused(() -> api.read(engine.path() + "config").orElse(Json.of()))
-              .orElse(config);
-    }
+    JsonObject config = engine.exists() ? readConfig(api, engine) : engineSettings;
     return new KvItems(
         api, secrets, selection.path(), version, engineSettings, engine, config, new TreeSet<>());
+  }
+
+  private static JsonObject readConfig(DataApi api, LiveEngine engine)
+      throws IOException, InterruptedException {
+    Task<JsonObject> read = () -> api.read(engine.path() + "config").orElse(Json.of());
+    return engine.isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
   }
 
   @Override

@@ -1,11 +1,13 @@
 package vaultsnapshot.recover;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -38,6 +40,7 @@ public final class PausedRestore {
   /** A node that has received a whole snapshot stops answering its clients in this time. */
   private static final Duration RESTORE_START = Duration.ofSeconds(5);
 
+  private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
   private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
 
   private final VaultSession cluster;
@@ -142,11 +145,12 @@ public final class PausedRestore {
   private long takeSnapshot(MountMerge merge, OpenSnapshot keys, Path backup, StagedFile merged)
       throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(temporaryFolder)) {
-      long raftIndex = cluster.downloadTo(fresh, _ -> {}).meta().index();
+      VaultSession limited = cluster.until(Instant.now().plus(DOWNLOAD_LIMIT));
+      long raftIndex = limited.downloadTo(fresh, _ -> {}).meta().index();
       try (OpenSnapshot paused = new SealedSnapshot(fresh::open).unsealWith(keys);
-          FileOutputStream file = new FileOutputStream(backup.toFile())) {
-        merge.writeBackup(paused, file);
-        file.getFD().sync();
+          FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
+        merge.writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
+        file.force(true);
         merge.writeMerged(paused, merged, merged::open);
       }
       return raftIndex;

@@ -130,7 +130,7 @@ public record TargetCluster(
     JsonObject nodes = cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new);
     for (JsonObject node : Json.objects(nodes, "nodes")) {
       Optional<String> raft = address(node, "cluster_address").map(URI::getRawAuthority);
-      address(node, "api_address").ifPresent(api -> known.put(raft.orElse(""), api));
+      address(node, "api_address").ifPresent(api -> raft.ifPresent(own -> known.put(own, api)));
     }
     Stream<URI> standbys =
         peers.stream()

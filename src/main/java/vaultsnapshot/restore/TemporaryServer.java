@@ -74,6 +74,7 @@ public final class TemporaryServer implements AutoCloseable {
     configuration.addProperty("cluster_name", name);
     ServerProcess process = ServerProcess.start(server.program(), ownFolder, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
+    // The user's own variables, such as a proxy, are for the real cluster.
     Environment addressOnly =
         new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
     VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
@@ -115,21 +116,12 @@ public final class TemporaryServer implements AutoCloseable {
     // By default, servers stop reading a snapshot after 30 s.
     listener.addProperty("http_read_timeout", "24h");
     JsonObject json =
-        Json.of(
-            "storage",
-            Json.of("raft", raft),
-            "listener",
-            List.of(Json.of("tcp", listener)),
-            "api_addr",
-            "http://" + clients,
-            "cluster_addr",
-            "https://" + nodes,
-            "default_max_request_duration",
-            "24h",
-            "log_level",
-            "error",
-            "ui",
-            true);
+        Json.of("storage", Json.of("raft", raft), "listener", List.of(Json.of("tcp", listener)));
+    json.addProperty("api_addr", "http://" + clients);
+    json.addProperty("cluster_addr", "https://" + nodes);
+    json.addProperty("default_max_request_duration", "24h");
+    json.addProperty("log_level", "error");
+    json.addProperty("ui", true);
     if (!openBao) {
       // Vault needs a permission to lock memory. OpenBao never does.
       json.addProperty("disable_mlock", true);

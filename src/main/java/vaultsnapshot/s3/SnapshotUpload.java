@@ -6,9 +6,11 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -39,8 +41,8 @@ public final class SnapshotUpload extends OutputStream {
   private Optional<byte[]> buffer = Optional.empty();
   private int filled;
 
-  /** Writing stops when a part has failed. */
-  private volatile Optional<IOException> partFailure = Optional.empty();
+  /** Writing stops with the first one. */
+  private final Deque<IOException> partFailures = new ConcurrentLinkedDeque<>();
 
   /** Whether the upload can be aborted without deleting a snapshot that may be complete. */
   private boolean canAbort = true;
@@ -211,8 +213,8 @@ public final class SnapshotUpload extends OutputStream {
       } catch (InterruptedException interrupted) {
         throw interrupted(interrupted);
       }
-      if (partFailure.isPresent()) {
-        throw partFailure.get();
+      if (!partFailures.isEmpty()) {
+        throw partFailures.getFirst();
       }
     }
     return buffer.get();
@@ -234,7 +236,7 @@ public final class SnapshotUpload extends OutputStream {
     try {
       return bucket.sendPart(key, created.uploadId(), number, full, length);
     } catch (IOException failure) {
-      partFailure = Optional.of(failure);
+      partFailures.add(failure);
       throw failure;
     } finally {
       buffers.giveBack(full);

@@ -81,7 +81,7 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Removes the progress from the terminal. */
   public void endCount() {
-    progress.close();
+    progress.clear();
   }
 
   @Override

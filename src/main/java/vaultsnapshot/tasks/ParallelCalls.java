@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Sends a few requests at a time, because most of their time is waiting for the server. */
 public final class ParallelCalls {
@@ -50,9 +51,12 @@ public final class ParallelCalls {
     });
   }
 
+  /** Also takes the results that are ready, so that no call begins long after a failure. */
   private void awaitAllBut(int others) throws IOException, InterruptedException {
-    for (; pending > others; pending--) {
-      Task.await(results.take());
+    Future<Boolean> done;
+    while ((done = pending > others ? results.take() : results.poll()) != null) {
+      pending--;
+      Task.await(done);
     }
   }
 }

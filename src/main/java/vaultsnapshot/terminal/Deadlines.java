@@ -7,7 +7,9 @@ import java.time.Instant;
 public final class Deadlines {
   private static final Duration LOOK_UP = Duration.ofMinutes(15);
   private static final Duration TRANSFER = Duration.ofHours(12);
-  private static final Duration CLEANUP = Duration.ofMinutes(1);
+
+  /** The time after a transfer's deadline to abort the upload and revoke the token. */
+  public static final Duration CLEANUP = Duration.ofMinutes(1);
 
   private Deadlines() {}
 
@@ -17,10 +19,5 @@ public final class Deadlines {
 
   public static Instant transfer() {
     return Instant.now().plus(TRANSFER);
-  }
-
-  /** Leaves time after the transfer's deadline to abort the upload and revoke the token. */
-  public static Instant cleanUp(Instant transferDeadline) {
-    return transferDeadline.plus(CLEANUP);
   }
 }

@@ -42,7 +42,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   public synchronized void reached(String stage, long bytes, Optional<Long> sizeBytes) {
     Instant now = clock.instant();
     if (bytes == 0) {
-      close();
+      clear();
       stageStart = now;
       lastPrint = now;
       return;
@@ -82,15 +82,19 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     return new FilterInputStream(new ProgressInputStream(in, forStage(stage, sizeBytes))) {
       @Override
       public void close() throws IOException {
-        ProgressLine.this.close();
+        clear();
         in.close();
       }
     };
   }
 
-  /** Removes the line from the terminal. More progress shows it again. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    clear();
+  }
+
+  /** Removes the line from the terminal. */
+  public synchronized void clear() {
     if (visible) {
       err.writeBytes(CLEAR_LINE);
       err.flush();
@@ -104,7 +108,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
         new FilterOutputStream(err) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
-            ProgressLine.this.close();
+            clear();
             out.write(bytes, offset, length);
           }
         },

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
@@ -26,8 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Reads untrusted JSON strictly. No message contains any part of the JSON, because it may contain
- * secrets.
+ * Builds JSON, and reads untrusted JSON strictly. No message contains any part of the JSON, because
+ * it may contain secrets.
  */
 public final class Json {
   /**
@@ -36,9 +37,7 @@ public final class Json {
    */
   public static final int MAX_DEPTH = 1_000;
 
-  /** By default, Gson drops fields whose value is null. */
-  private static final Gson STRICT =
-      new GsonBuilder().setStrictness(Strictness.STRICT).serializeNulls().create();
+  private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
 
   /** Allows line breaks in strings. */
   private static final Gson HAND_WRITTEN =
@@ -63,7 +62,7 @@ public final class Json {
 
   /**
    * Builds an object from names and values in turn. A value is JSON, a text, a number, a boolean,
-   * or a collection of these. An empty {@link Optional} leaves out its name.
+   * or a list of these. JSON isn't copied. An empty {@link Optional} leaves out its name.
    */
   public static JsonObject of(Object... namesAndValues) {
     JsonObject object = new JsonObject();
@@ -79,7 +78,13 @@ public final class Json {
     return switch (value) {
       case JsonElement json -> json;
       case Optional<?> present -> element(present.orElseThrow());
-      case null, default -> STRICT.toJsonTree(value);
+      case List<?> list ->
+          list.stream()
+              .map(Json::element)
+              .collect(JsonArray::new, JsonArray::add, JsonArray::addAll);
+      case String _, Number _, Boolean _ -> GSON.toJsonTree(value);
+      case null -> JsonNull.INSTANCE;
+      default -> throw new IllegalArgumentException("No JSON value: " + value.getClass());
     };
   }
 

@@ -116,11 +116,10 @@ public final class RecordJson {
       return Optional.ofNullable(GSON.fromJson(json.get(name), content));
     }
     Object value = GSON.fromJson(json.get(name), component.getGenericType());
-    if (component.getType() == List.class) {
-      // The copy refuses null as an element.
-      return value == null ? List.of() : List.copyOf((List<?>) value);
+    if (value == null && component.getType() == List.class) {
+      return List.of();
     }
-    if (value == null) {
+    if (value == null || (value instanceof List<?> list && list.contains(null))) {
       throw new JsonParseException("the field '" + name + "' is missing");
     }
     return value;

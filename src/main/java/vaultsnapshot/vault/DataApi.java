@@ -45,7 +45,7 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
    * Returns whether the server is OpenBao. It begins with version 2, and has no Enterprise edition.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
-    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
+    VaultRequest request = VaultRequest.of(VaultOperation.PRODUCT);
     // The status describes the node, such as 474 for a standby that has missed a heartbeat.
     JsonObject health =
         send(request)
@@ -65,7 +65,9 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
   private Optional<JsonObject> read(VaultRequest request)
       throws VaultException, InterruptedException {
     VaultResponse response = send(request);
-    return response.isNotFound() ? Optional.empty() : Optional.of(requireSuccess(response).data());
+    return response.isNotFound()
+        ? Optional.empty()
+        : Optional.of(requireSuccess(response).requireData());
   }
 
   /** Writes settings, which aren't secret. */

@@ -64,7 +64,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     try {
-      sender.upload(node, request, body.entity()).requireAccepted();
+      sender.upload(node, request, body).requireAccepted();
     } catch (VaultException failure) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();
@@ -82,7 +82,9 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    * <p>A restore replaces all data. When {@link #isMarked} returns false, the restore is applied.
    */
   public void mark(String value) throws VaultException, InterruptedException {
-    sender.sendChecked(node, request(VaultOperation.MARK).withBody(Json.of(MARK_FIELD, value)));
+    sender
+        .send(node, request(VaultOperation.MARK).withBody(Json.of(MARK_FIELD, value)))
+        .requireSuccess();
   }
 
   /** Returns whether the cluster still has the data that {@link #mark} marked. */
@@ -92,7 +94,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     if (response.isNotFound() || (response.status() == 403 && response.hasErrors())) {
       return false;
     }
-    return Json.text(response.data(), MARK_FIELD).equals(Optional.of(value));
+    return Json.text(response.requireData(), MARK_FIELD).equals(Optional.of(value));
   }
 
   private static VaultException explainLostResponse(

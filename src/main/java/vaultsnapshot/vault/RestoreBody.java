@@ -6,11 +6,10 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hc.core5.http.ContentType;
-import org.apache.hc.core5.http.HttpEntity;
-import org.apache.hc.core5.http.io.entity.EntityTemplate;
+import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
 
 /** The request body of a restore. It reads the snapshot while it sends it. */
-final class RestoreBody {
+final class RestoreBody extends AbstractHttpEntity {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final InputStream snapshot;
@@ -19,7 +18,7 @@ final class RestoreBody {
   private volatile Optional<IOException> readFailure = Optional.empty();
 
   RestoreBody(InputStream snapshot, long sizeBytes) {
-
+    super(ContentType.APPLICATION_OCTET_STREAM, null);
     this.snapshot = snapshot;
     this.sizeBytes = sizeBytes;
   }
@@ -34,12 +33,8 @@ final class RestoreBody {
     return readFailure;
   }
 
-  /** Returns the body for the HTTP client, which doesn't close the snapshot's stream. */
-  HttpEntity entity() {
-    return new EntityTemplate(sizeBytes, ContentType.APPLICATION_OCTET_STREAM, null, this::writeTo);
-  }
-
-  private void writeTo(OutputStream out) throws IOException {
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     while (sentBytes.get() < sizeBytes) {
       int count = read(buffer);
@@ -62,5 +57,25 @@ final class RestoreBody {
       readFailure = Optional.of(failure);
       throw failure;
     }
+  }
+
+  @Override
+  public long getContentLength() {
+    return sizeBytes;
+  }
+
+  @Override
+  public boolean isStreaming() {
+    return true;
+  }
+
+  @Override
+  public InputStream getContent() {
+    throw new UnsupportedOperationException("Use writeTo");
+  }
+
+  @Override
+  public void close() {
+    // The snapshot's stream belongs to the caller.
   }
 }

@@ -47,7 +47,7 @@ public record SystemApi(RequestSender sender) {
   /** Sends one unseal key to a sealed node. */
   public void unseal(URI node, Secret key) throws VaultException, InterruptedException {
     JsonObject body = Json.of("key", key.value());
-    sender.sendChecked(node, VaultRequest.of(VaultOperation.UNSEAL).withBody(body, key));
+    sender.send(node, VaultRequest.of(VaultOperation.UNSEAL).withBody(body, key)).requireSuccess();
   }
 
   /**

@@ -54,7 +54,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     VaultResponse response = send(operation);
     boolean refused =
         response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
-    return refused ? Optional.empty() : Optional.of(response.data());
+    return refused ? Optional.empty() : Optional.of(response.requireData());
   }
 
   /**
@@ -100,7 +100,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
 
   /** Reads how long the token will work. This uses up one of its uses if they are limited. */
   public TokenStatus tokenStatus() throws VaultException, InterruptedException {
-    return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).data());
+    return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).requireData());
   }
 
   /**

@@ -1,6 +1,7 @@
 package vaultsnapshot.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.config.Secret;
 
 final class JsonTest {
   @ParameterizedTest
@@ -81,5 +83,11 @@ final class JsonTest {
         Json.of(
             "data", Json.object(secret), "absent", Optional.empty(), "list", List.of("a", 1, true));
     assertThat(built).hasToString("{\"data\":" + secret + ",\"list\":[\"a\",1,true]}");
+  }
+
+  @Test
+  void secretIsNoJsonValue() {
+    assertThatThrownBy(() -> Json.of("token", List.of(new Secret("s"))))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -5,11 +5,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.MountTables;
@@ -25,36 +24,40 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
    */
   void write(List<Mount> mounts, boolean forVault) throws IOException {
     for (String table : MountTables.TABLES) {
-      String key = tables.folder() + table;
-      Map<String, List<Mount>> before = tables.entries(table);
-      Map<Mount, String> places = new HashMap<>();
-      before.forEach((entry, listed) -> listed.forEach(mount -> places.put(mount, entry)));
-      Map<String, List<Mount>> after = new TreeMap<>();
-      if (forVault || before.containsKey(key)) {
-        after.put(key, new ArrayList<>());
-      }
-      for (Mount mount : mounts.stream().filter(each -> each.table().equals(table)).toList()) {
-        String place = forVault ? key : places.getOrDefault(mount, key + "/" + mount.uuid());
-        after.computeIfAbsent(place, _ -> new ArrayList<>()).add(mount);
-      }
-      before.keySet().stream().filter(old -> !after.containsKey(old)).forEach(changes::remove);
-      after.entrySet().removeAll(before.entrySet());
-      List<Mount> whole = after.remove(key);
-      if (whole != null) {
-        changes.put(key, wholeTable(table, whole, forVault && !tables.haveVaultsForm()));
-      }
-      after.forEach((entry, listed) -> changes.put(entry, listed.getFirst().description()));
+      write(table, mounts.stream().filter(each -> each.table().equals(table)).toList(), forVault);
     }
+  }
+
+  private void write(String table, List<Mount> wanted, boolean forVault) throws IOException {
+    String tableKey = tables.folder() + table;
+    Map<String, List<Mount>> entries = tables.entries(table);
+    // First the entry with the whole table, which is Vault's form.
+    List<Mount> before = entries.getOrDefault(tableKey, List.of());
+    List<Mount> inTable =
+        forVault ? wanted : before.stream().filter(Set.copyOf(wanted)::contains).toList();
+    boolean converted = forVault && !tables.haveVaultsForm();
+    if (converted || !inTable.equals(before)) {
+      changes.put(tableKey, wholeTable(table, inTable, converted));
+    }
+    // All other mounts need an entry each. Those that have one keep it.
+    Set<Mount> single = new HashSet<>(wanted);
+    inTable.forEach(single::remove);
+    entries.remove(tableKey);
+    entries.forEach((key, listed) -> {
+      if (!single.removeAll(listed)) {
+        changes.remove(key);
+      }
+    });
+    single.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.description()));
   }
 
   private static byte[] wholeTable(String table, List<Mount> mounts, boolean fromOpenBao)
       throws IOException {
-    List<JsonObject> entries = mounts.stream().map(Mount::description).toList();
-    JsonObject json =
-        Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", entries);
+    List<JsonObject> all = mounts.stream().map(mount -> mount.description().deepCopy()).toList();
     if (fromOpenBao) {
-      Json.objects(json, "entries").forEach(mount -> mount.addProperty("namespace_id", "root"));
+      all.forEach(mount -> mount.addProperty("namespace_id", "root"));
     }
+    JsonObject json = Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", all);
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     compressed.write('G');
     try (OutputStream gzip = new GZIPOutputStream(compressed)) {

@@ -39,22 +39,25 @@ public final class ConnectionErrorMapper {
     if (failure instanceof SSLException tls) {
       return explain(settings, address, prefix, tls);
     }
-    String unreachable =
-        switch (failure) {
-          case UnknownHostException _ ->
-              "the name %s can't be resolved. Check its spelling and the DNS settings"
-                  .formatted(VaultAddressParser.host(proxy.orElse(address)));
-          case ConnectTimeoutException _, ConnectException _, NoRouteToHostException _ ->
-              "no connection (%s). ".formatted(failure.getMessage())
-                  + (proxy.isPresent()
-                      ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
-                      : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection");
-          default -> "";
-        };
-    boolean sent = unreachable.isEmpty();
+    if (failure instanceof UnknownHostException) {
+      String reason =
+          "the name %s can't be resolved. Check its spelling and the DNS settings"
+              .formatted(VaultAddressParser.host(proxy.orElse(address)));
+      return VaultException.broken(prefix + reason, false, failure);
+    }
+    if (failure instanceof ConnectTimeoutException
+        || failure instanceof ConnectException
+        || failure instanceof NoRouteToHostException) {
+      String hint =
+          proxy.isPresent()
+              ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
+              : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection";
+      String reason = "no connection (%s). %s".formatted(failure.getMessage(), hint);
+      return VaultException.broken(prefix + reason, false, failure);
+    }
     IOException safe = withoutContent(failure);
-    String reason = sent ? unanswered(settings, address, request.operation(), safe) : unreachable;
-    return VaultException.broken(prefix + reason, sent, safe);
+    String reason = unanswered(settings, address, request.operation(), safe);
+    return VaultException.broken(prefix + reason, true, safe);
   }
 
   private static String unanswered(

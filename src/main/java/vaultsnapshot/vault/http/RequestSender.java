@@ -48,16 +48,10 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
     return send(address, request, OpenResponse::read);
   }
 
-  /** Sends a request and throws if Vault reports an error. */
-  public VaultResponse sendChecked(URI address, VaultRequest request)
-      throws VaultException, InterruptedException {
-    return send(address, request).requireSuccess();
-  }
-
   /** Sends a request and throws if the response is an error or isn't JSON. */
   public JsonObject sendForJson(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
-    VaultResponse response = sendChecked(address, request);
+    VaultResponse response = send(address, request).requireSuccess();
     return response.json().orElseThrow(() -> response.lacks("JSON object"));
   }
 

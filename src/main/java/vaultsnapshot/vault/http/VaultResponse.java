@@ -64,7 +64,7 @@ public record VaultResponse(
    *
    * @throws VaultException if the response is an error, or doesn't contain it
    */
-  public JsonObject data() throws VaultException {
+  public JsonObject requireData() throws VaultException {
     requireSuccess();
     return json()
         .flatMap(json -> Json.object(json, "data"))
