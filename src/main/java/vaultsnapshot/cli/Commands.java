@@ -2,6 +2,7 @@ package vaultsnapshot.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -167,7 +168,7 @@ record Commands(CommandContext context) implements Callable<Integer> {
   }
 
   private int reportFailure(Exception failure) {
-    if (failure instanceof InterruptedException) {
+    if (failure instanceof InterruptedException || failure instanceof ClosedByInterruptException) {
       String message = Optional.ofNullable(failure.getMessage()).orElse("");
       context.note(message.matches("|sleep interrupted") ? "Interrupted." : message);
     } else if (failure instanceof BackupException backup

@@ -58,7 +58,7 @@ final class NextSteps {
                 ? "The cluster's own unseal keys and root tokens still work, and so do the snapshot's users."
                 : "Log in with a token or user from before the snapshot.",
             word(plan.target().address()),
-            program(plan));
+            plan.target().program());
   }
 
   private static String restarts(RestorePlan plan, List<URI> nodes) {
@@ -106,16 +106,12 @@ final class NextSteps {
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */
   private static String unseal(RestorePlan plan, URI node, Seal seal) {
-    return program(plan)
+    return plan.target().program()
         + (seal.isShamir() ? " operator unseal -address=" : " status -address=")
         + word(node);
   }
 
   private static String word(URI node) {
     return Printable.shellWord(node.toString());
-  }
-
-  private static String program(RestorePlan plan) {
-    return plan.target().openBao() ? "bao" : "vault";
   }
 }

@@ -3,6 +3,7 @@ package vaultsnapshot.cli;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ import vaultsnapshot.vault.discovery.SealStatus;
     abbreviateSynopsis = true,
     header = "Bring secrets, keys, policies or engines back from a snapshot.",
     description =
-        "The command shows what will change, and asks first. You need VAULT_ADDR, a token, and the unseal keys from the snapshot's time. See docs/recover.md.")
+        "The command shows what will change, and asks first. You need VAULT_ADDR, a token, and the unseal keys from the snapshot's time, or with --whole the present ones. See docs/recover.md.")
 final class RecoverCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -253,12 +254,17 @@ final class RecoverCommand implements Callable<Integer> {
         complete = false;
         return;
       }
-      String result = recovery.write(file.count("Writing", Optional.of(recovery.size())));
-      file.endCount();
-      context.print(result);
+      try {
+        String result = recovery.write(file.count("Writing", Optional.of(recovery.size())));
+        file.endCount();
+        context.print(result);
+      } catch (InterruptedException | ClosedByInterruptException interrupted) {
+        file.endCount();
+        throw new InterruptedException("Interrupted. " + recovery.describeRest());
+      }
     }
     if (!recovery.unrecovered().isEmpty()) {
-      context.note(recovery.unrecovered().describe());
+      context.note((recovery.unrecovered().describe() + "\n" + recovery.describeRest()).strip());
       complete = false;
     }
   }

@@ -84,16 +84,21 @@ final class WholeMounts {
     List<String> problems = new ArrayList<>();
     for (Mount mount : mounts) {
       problems.addAll(RestoredMount.activate(api, mount));
-      context.print("Recovered %s.".formatted(Printable.line(mount.path())));
+      context.print("Recovered %s.".formatted(name(mount)));
     }
     problems.stream().map(Printable::line).forEach(context::note);
     return problems.isEmpty();
   }
 
+  /** Several namespaces can have the same path. */
+  private String name(Mount mount) {
+    return Printable.line((context.namespace() + "/" + mount.path()).replaceFirst("^/", ""));
+  }
+
   private void printPlan(Instant takenAt, List<Mount> mounts) {
     String names =
         mounts.stream()
-            .map(mount -> Printable.line("  %s (%s)".formatted(mount.path(), mount.type())))
+            .map(mount -> Printable.line("  %s (%s)".formatted(name(mount), mount.type())))
             .collect(Collectors.joining("\n"));
     String plan =
         """

@@ -6,6 +6,8 @@ import java.util.Optional;
 /**
  * The login to a cluster. Each record is one login method. {@code mount} is the path of the auth
  * method, without {@code auth/}.
+ *
+ * <p>{@link ClusterSecretReader} reads a method's keys, and {@code LoginApi} sends its request.
  */
 public sealed interface Login {
   /** Returns the method's name, such as {@code approle}. */

@@ -222,7 +222,7 @@ public record KvSecrets(Namespace namespace) {
               .formatted(path, withoutData));
     }
     return new MissingFromSnapshotException(
-        "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path with 'kv list'."
+        "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
             .formatted(path));
   }
 }

@@ -285,6 +285,6 @@ final class CertificateAuthorities implements Items {
 
   @Override
   public String lostWithEngine() {
-    return "the IDs of CAs, settings for ACME and tidying, and the list of issued and revoked certificates";
+    return "the IDs of CAs, settings for ACME and tidying, and the list of issued and revoked certificates, without which revoked ones are valid again,";
   }
 }

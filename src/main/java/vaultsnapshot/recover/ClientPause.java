@@ -155,19 +155,19 @@ final class ClientPause {
     }
   }
 
-  /** Returns commands that do the same as {@link #end}. */
-  String endCommands() {
+  /** Returns commands that do the same as {@link #end}, for {@code vault} or {@code bao}. */
+  String endCommands(String program) {
     List<String> commands = new ArrayList<>();
     if (addsLimit()) {
-      commands.add("  vault delete " + ADDED);
+      commands.add("  " + program + " delete " + ADDED);
     }
-    limits.forEach((path, limit) -> commands.add(writeCommand(path, limit)));
-    commands.add(writeCommand(CONFIG, config));
+    limits.forEach((path, limit) -> commands.add(writeCommand(program, path, limit)));
+    commands.add(writeCommand(program, CONFIG, config));
     return String.join("\n", commands);
   }
 
-  private static String writeCommand(String path, JsonObject body) {
-    return "  printf %%s %s | vault write %s -"
-        .formatted(Printable.shellWord(body.toString()), Printable.shellWord(path));
+  private static String writeCommand(String program, String path, JsonObject body) {
+    return "  printf %%s %s | %s write %s -"
+        .formatted(Printable.shellWord(body.toString()), program, Printable.shellWord(path));
   }
 }

@@ -3,8 +3,10 @@ package vaultsnapshot.recover;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import vaultsnapshot.contents.KvMount;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.text.Json;
@@ -23,14 +25,18 @@ record MissingEngine(DataApi api, Mount engine, String path, String lost) {
 
   /** Returns the command that enables it. */
   String command() {
-    String version = version().map(number -> " -version=" + number).orElse("");
-    String maxTtl =
-        Json.wholeNumber(engine.settings(), "max_lease_ttl")
-            .map(seconds -> " -max-lease-ttl=" + seconds + "s")
-            .orElse("");
-    return "vault secrets enable -path=%s%s%s %s"
-        .formatted(
-            Printable.shellWord(path.replaceFirst("/$", "")), version, maxTtl, engine.type());
+    List<String> options = new ArrayList<>();
+    options.add("-path=" + Printable.shellWord(path.replaceFirst("/$", "")));
+    version().ifPresent(number -> options.add("-version=" + number));
+    Json.wholeNumber(engine.settings(), "max_lease_ttl")
+        .ifPresent(seconds -> options.add("-max-lease-ttl=" + seconds + "s"));
+    flags().forEach(flag -> options.add("-" + flag.replace('_', '-')));
+    return "vault secrets enable " + String.join(" ", options) + " " + engine.type();
+  }
+
+  private Stream<String> flags() {
+    return Stream.of("local", "seal_wrap", "external_entropy_access")
+        .filter(name -> Json.flag(engine.description(), name).orElse(false));
   }
 
   private Optional<String> version() {
@@ -49,9 +55,7 @@ record MissingEngine(DataApi api, Mount engine, String path, String lost) {
             "description", Json.text(engine.description(), "description").orElse(""),
             "options", Json.of("version", version()),
             "config", engine.settings());
-    for (String name : List.of("local", "seal_wrap", "external_entropy_access")) {
-      Json.flag(engine.description(), name).ifPresent(on -> body.addProperty(name, on));
-    }
+    flags().forEach(flag -> body.addProperty(flag, true));
     api.write("sys/mounts/" + path.replaceFirst("/$", ""), body);
     // A standby of OpenBao learns of it a moment later.
     Polling.until(UPGRADE_LIMIT, () -> LiveEngine.find(api, path).isPresent());

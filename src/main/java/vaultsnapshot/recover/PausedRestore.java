@@ -95,7 +95,7 @@ public final class PausedRestore {
     pause.requireCurrent(cluster.data(""));
     report.accept(
         "Pausing the clients. If this command is killed, end the pause in the root namespace with:\n"
-            + pause.endCommands());
+            + pause.endCommands(target.program()));
     boolean applied = false;
     try {
       pause.begin(cluster.data(""));
@@ -173,7 +173,7 @@ public final class PausedRestore {
         if (Instant.now().isAfter(limit)) {
           throw new ExplainedException(
               "The clients may still be paused: %s\nTo end the pause, run:\n%s"
-                  .formatted(failure.getMessage(), pause.endCommands()),
+                  .formatted(failure.getMessage(), pause.endCommands(target.program())),
               failure);
         }
         report.accept("The pause can't be ended yet. Trying again: " + failure.getMessage());

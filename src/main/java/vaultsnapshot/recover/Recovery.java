@@ -313,6 +313,16 @@ public final class Recovery {
         .strip();
   }
 
+  /**
+   * Says how to go on if {@link #write} hasn't written everything. Otherwise, the text is empty.
+   */
+  public String describeRest() {
+    return recovered.size() == size()
+        ? ""
+        : "Written and checked: %s. The same command writes only what is still missing."
+            .formatted(describeResult());
+  }
+
   private String describeResult() {
     return recovered.size() == size()
         ? subject()

@@ -64,6 +64,11 @@ public record TargetCluster(
     return addresses.getLast();
   }
 
+  /** Returns the name of the product's command line, for printed commands. */
+  public String program() {
+    return openBao ? "bao" : "vault";
+  }
+
   /**
    * Checks that the cluster is new, because a restore with {@code --new-cluster} takes no backup.
    *

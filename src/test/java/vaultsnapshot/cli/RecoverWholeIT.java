@@ -166,14 +166,17 @@ final class RecoverWholeIT {
             .await()
             .out()
             .lines()
-            .filter(line -> line.matches("  (vault|printf) .*"))
+            .filter(line -> line.matches("  (vault|bao|printf) .*"))
             .collect(Collectors.joining("\n"));
 
     new Terminal(
             folder, variables(Map.of("PATH", System.getenv("PATH"), "HOME", folder.toString())))
         .run(
-            "vault() { '%s' \"$@\" >/dev/null; }\n%s"
-                .formatted(Product.chosen().program(), commands),
+            "%s() { '%s' \"$@\" >/dev/null; }\n%s"
+                .formatted(
+                    Product.chosen() == Product.VAULT ? "vault" : "bao",
+                    Product.chosen().program(),
+                    commands),
             _ -> "");
   }
 

@@ -150,6 +150,7 @@ final class RecoveryTest {
     recovery.add(select("kv/"), List.of(), items());
     recovery.write(progress::add);
     assertThat(recovery.unrecovered().describe()).contains("Not recovered: 102", "kv/hanging");
+    assertThat(recovery.describeRest()).contains("0 of 102 entries", "The same command");
   }
 
   @Test

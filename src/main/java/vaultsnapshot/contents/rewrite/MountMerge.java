@@ -73,7 +73,7 @@ public final class MountMerge {
     ServerVersion now = ServerVersion.of(present);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
-          "The snapshot comes from %s, so its engines don't fit into %s. Use another snapshot."
+          "The snapshot comes from %s, so its engines don't fit into %s as a whole. Use a snapshot that this server took. KV secrets, transit keys and CAs also come back without --whole."
               .formatted(then, now));
     }
     if (!source.folder().equals(present.namespace(namespace).folder())) {
