@@ -40,7 +40,7 @@ import vaultsnapshot.vault.discovery.SealStatus;
     abbreviateSynopsis = true,
     header = "Bring secrets, keys, policies or engines back from a snapshot.",
     description =
-        "The command shows what will change, and asks first. You need VAULT_ADDR, a token, and the unseal keys from the snapshot's time, or with --whole the present ones. See docs/recover.md.")
+        "Asks before it writes. You need VAULT_ADDR, a token, and the unseal keys of the snapshot's time, with --whole today's. See docs/recover.md.")
 final class RecoverCommand implements Callable<Integer> {
   private final CommandContext context;
 
