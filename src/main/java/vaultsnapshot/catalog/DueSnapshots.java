@@ -22,21 +22,26 @@ public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, Rete
    * Returns for how many days to keep snapshots. Fewer days apply only if the function already had
    * them a day ago, so that you can correct a mistake.
    *
-   * @return empty if the settings of today or a day ago are unknown. Then nothing may expire
+   * @return empty if the settings of today or a day ago are unknown
    */
   public static Optional<RetentionDays> days(
       SnapshotCatalog catalog, SnapshotListing folder, Instant now)
       throws IOException, InterruptedException {
     Optional<RetentionDays> today = catalog.bucket().settings().retentionDays();
     Instant dayAgo = now.minus(Duration.ofDays(1));
-    Optional<ListedSnapshot> old =
-        folder.scheduled().stream().filter(each -> !each.storedAt().isAfter(dayAgo)).findFirst();
-    return today.isPresent() && old.isPresent()
-        ? catalog
-            .find(old.get().name())
-            .flatMap(ObjectMetadata::retentionDays)
-            .map(today.get()::orLonger)
-        : Optional.empty();
+    // Snapshots of the command line have no settings, but scheduled ones can have stopped long ago.
+    for (List<ListedSnapshot> kind : List.of(folder.snapshots(), folder.scheduled())) {
+      Optional<ListedSnapshot> old =
+          kind.stream().filter(each -> !each.storedAt().isAfter(dayAgo)).findFirst();
+      if (today.isPresent() && old.isPresent()) {
+        Optional<RetentionDays> then =
+            catalog.find(old.get().name()).flatMap(ObjectMetadata::retentionDays);
+        if (then.isPresent()) {
+          return then.map(today.get()::orLonger);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the snapshots whose days are over at this time, beginning with the last one. */

@@ -44,17 +44,15 @@ public final class RetentionTagger {
     SnapshotListing folder = catalog.listFolder();
     // The clock of a computer with the command line can be wrong.
     Instant now = folder.newestTime();
-    Optional<RetentionDays> days = DueSnapshots.days(catalog, folder, now);
-    if (days.isPresent()) {
-      DueSnapshots due = new DueSnapshots(catalog, folder, days.get());
-      List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
-      List<Stay> all = due.at(now);
-      // Earlier runs tagged all that are older than a tagged one, unless S3 refused it.
-      tag(all.subList(0, all.size() - overdue.size()), due, now);
-      // A random choice, so that snapshots that are kept on purpose don't hide the others for ever.
-      Collections.shuffle(overdue, new Random(now.getEpochSecond()));
-      tag(overdue, due, now);
-    }
+    RetentionDays days = DueSnapshots.days(catalog, folder, now).orElse(RetentionDays.FOR_EVER);
+    DueSnapshots due = new DueSnapshots(catalog, folder, days);
+    List<Stay> overdue = new ArrayList<>(due.at(now.minus(DueSnapshots.MAX_DELAY)));
+    List<Stay> all = due.at(now);
+    // Earlier runs tagged all that are older than a tagged one, unless S3 refused it.
+    tag(all.subList(0, all.size() - overdue.size()), due, now);
+    // A random choice, so that snapshots that are kept on purpose don't hide the others for ever.
+    Collections.shuffle(overdue, new Random(now.getEpochSecond()));
+    tag(overdue, due, now);
     tagAuditRecords(folder.auditRecords());
     if (!failures.isEmpty()) {
       throw failures.getFirst();

@@ -1,6 +1,7 @@
 package vaultsnapshot.catalog;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,6 @@ import vaultsnapshot.tasks.Task;
 
 /** Lists snapshots page by page, with data from their receipts, metadata and tags. */
 public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
-  /** Any days show which snapshots are the newest ones. */
-  private static final RetentionDays UNKNOWN = new RetentionDays(1, 1, 1, 1);
 
   /**
    * Reads one page.
@@ -44,9 +43,9 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
             : catalog
                 .find(folder.scheduled().getFirst().name())
                 .flatMap(ObjectMetadata::retentionDays);
-    Optional<DueSnapshots> due = days.map(known -> new DueSnapshots(catalog, folder, known));
+    DueSnapshots due = new DueSnapshots(catalog, folder, days.orElse(RetentionDays.FOR_EVER));
     Map<SnapshotName, Stay> stays =
-        Retention.of(folder.snapshots(), days.orElse(UNKNOWN)).stream()
+        Retention.of(folder.snapshots(), due.days()).stream()
             .collect(Collectors.toMap(Stay::name, stay -> stay));
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     for (ListedSnapshot listed : rest.subList(0, Math.min(size, rest.size()))) {
@@ -58,7 +57,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
   }
 
   /** Returns nothing if the snapshot has expired since the listing. */
-  private Optional<SnapshotPage.Entry> entry(Stay stay, Optional<DueSnapshots> due)
+  private Optional<SnapshotPage.Entry> entry(Stay stay, DueSnapshots due)
       throws IOException, InterruptedException {
     ListedSnapshot listed = stay.snapshot();
     Optional<BucketObject> found = catalog.find(listed.name());
@@ -69,13 +68,12 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
     // Some stores have no tags, and read-only credentials often may not read them.
     Optional<String> tag =
         Task.unlessRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
-    Instant end = Instant.MAX;
-    if (due.isPresent()) {
-      end =
-          stay.expiresWith(tag)
-              ? RetentionTag.end(stay.expiryTag(), listed.storedAt(), due.get().days())
-              : due.get().end(stay, tag);
-    }
+    Instant end =
+        stay.expiresWith(tag)
+            ? RetentionTag.end(stay.expiryTag(), listed.storedAt(), due.days())
+            : due.end(stay, tag);
+    boolean expires =
+        Duration.between(listed.storedAt(), end).toDays() < RetentionDays.FOR_EVER.longest();
     List<String> problems = new ArrayList<>();
     if (!stored.isReadable()) {
       problems.add("archived in " + stored.storageClass());
@@ -89,8 +87,8 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
             listed.name().manual(),
             stored.sizeBytes(),
             listed.storageClass(),
-            tag.or(() -> stay.tier().map(tier -> due.isPresent() ? tier.tagValue() : "kept")),
-            Optional.of(end).filter(Instant.MAX::isAfter),
+            tag.or(() -> stay.tier().map(tier -> expires ? tier.tagValue() : "kept")),
+            Optional.of(end).filter(_ -> expires),
             receipt
                 .map(its -> its.content().raftIndex())
                 .or(() -> ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)),

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
  * {@code RetentionDays}.
  */
 public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
+  /** Applies while the settings are unknown. Then only manual snapshots expire. */
+  public static final RetentionDays FOR_EVER = new RetentionDays(99_999, 99_999, 99_999, 99_999);
+
   /** The environment variable. Only the functions have it. */
   private static final String VARIABLE = "RETENTION_DAYS";
 

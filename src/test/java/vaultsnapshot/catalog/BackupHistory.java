@@ -31,6 +31,9 @@ import vaultsnapshot.template.ExampleStack;
 final class BackupHistory {
   private static final Duration HALF_DAY = Duration.ofHours(12);
 
+  private static final Map<String, Integer> EARLIER_RULES =
+      Map.of("hourly", 2, "daily", 14, "weekly", 60, "monthly", 400, "manual", 90);
+
   /** The rules of the template for each value of RetentionDays. */
   private static final Map<String, Map<String, Integer>> RULES = new HashMap<>();
 
@@ -41,7 +44,7 @@ final class BackupHistory {
   Instant now = Instant.parse("2026-01-01T00:30:00Z");
 
   /** Whether the function comes from the template of an earlier version. */
-  boolean withoutRetentionDays;
+  private boolean withoutRetentionDays;
 
   /** Whether events are late and S3 refuses requests. */
   boolean faults;
@@ -86,7 +89,7 @@ final class BackupHistory {
   void backUp(Duration interval, int days) throws IOException, InterruptedException {
     for (Instant end = now.plus(Duration.ofDays(days)); now.isBefore(end); pass(interval)) {
       int event = faults ? random.nextInt(20) : 0;
-      backUp(event == 1 ? now.minus(Duration.ofHours(5)) : now, Optional.empty());
+      backUp(event == 1 ? now.minus(Duration.ofMinutes(310)) : now, Optional.empty());
       if (event == 2) {
         backUp(now.plusSeconds(60), Optional.of("by-hand"));
       }
@@ -119,21 +122,32 @@ final class BackupHistory {
     return name.key();
   }
 
-  /** Tags all but the newest snapshots for the longest of their days, as earlier versions did. */
-  void tagLikeEarlierVersions() {
-    for (Stored each : List.copyOf(all.values()).subList(0, all.size() - 3)) {
-      Optional<Stored> before =
-          Optional.ofNullable(all.lowerEntry(each.name().key())).map(Map.Entry::getValue);
-      Tier tier =
-          Stream.of(Tier.MONTHLY, Tier.WEEKLY, Tier.DAILY)
-              .filter(longer ->
-                  before.isEmpty() || before.get().day().isBefore(longer.periodStart(each.day())))
-              .findFirst()
-              .orElse(Tier.HOURLY);
-      if (bucket.keys().contains(each.name().key())) {
-        bucket.tags(each.name().key()).putIfAbsent(Tier.TAG, tier.tagValue());
+  /**
+   * Takes backups like earlier versions. They tagged all but the newest snapshots at once, with the
+   * longest period of which a snapshot is the first one in the listing.
+   */
+  void backUpLikeEarlierVersions(int days) throws IOException, InterruptedException {
+    bucket.rules = EARLIER_RULES;
+    withoutRetentionDays = true;
+    for (int i = 0; i < days; i++) {
+      backUp(Duration.ofHours(8), 1);
+      List<Stored> listed = bucket.keys().stream().sorted().map(all::get).toList();
+      LocalDate before = LocalDate.MIN;
+      for (Stored each : listed.subList(0, listed.size() - 3)) {
+        bucket
+            .tags(each.name().key())
+            .putIfAbsent(Tier.TAG, longestTier(before, each.day()).tagValue());
+        before = each.day();
       }
     }
+    withoutRetentionDays = false;
+  }
+
+  private static Tier longestTier(LocalDate before, LocalDate day) {
+    return Stream.of(Tier.MONTHLY, Tier.WEEKLY, Tier.DAILY)
+        .filter(tier -> before.isBefore(tier.periodStart(day)))
+        .findFirst()
+        .orElse(Tier.HOURLY);
   }
 
   /** Lets time pass. */

@@ -73,6 +73,37 @@ final class RetentionTaggerTest {
     assertThat(expiring()).containsExactly(OLD);
   }
 
+  /** The command line doesn't know RetentionDays, and some people take all backups with it. */
+  @Test
+  void manualSnapshotsExpireWithoutRetentionDays() throws Exception {
+    putDays("18", "19", "20");
+    for (String name :
+        List.of(
+            "0801T050000Z-before-restore",
+            "0802T050000Z-a",
+            "0901T050000Z-a",
+            "1118T050000Z-a",
+            "1119T050000Z-a",
+            "1120T050000Z-a")) {
+      put("prod/2026" + name + ".snap");
+    }
+    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("")))).tagDue();
+    assertThat(expiring()).containsExactly("prod/20260802T050000Z-a.snap");
+  }
+
+  @Test
+  void manualSnapshotsShowTheDaysAfterTheScheduleHasEnded() throws Exception {
+    put(OLD);
+    for (String day : List.of("10", "11", "12")) {
+      bucket.put(keyOf("2026-11-" + day), new byte[] {1}, Map.of());
+    }
+    put("prod/20261119T020000Z-a.snap");
+    put("prod/20261121T020000Z-a.snap");
+    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("2,14,60,400"))))
+        .tagDue();
+    assertThat(expiring()).contains(OLD);
+  }
+
   @Test
   void changeOfTheClusterIsReported() throws Exception {
     bucket.put(

@@ -27,7 +27,7 @@ final class RetentionTest {
 
   /** The system property {@code samples} sets the number of samples for all random tests. */
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("samples", 2_000) / 1_000);
+    return IntStream.range(0, Integer.getInteger("samples", 2_000) / 400);
   }
 
   @ParameterizedTest
@@ -128,22 +128,32 @@ final class RetentionTest {
   @ValueSource(booleans = {true, false})
   void snapshotsOfEarlierVersionsStay(boolean withOldRules) throws Exception {
     BackupHistory history = new BackupHistory(0, DEFAULT);
-    Map<String, Integer> rules = history.bucket.rules;
-    Map<String, Integer> oldRules =
-        Map.of("hourly", 2, "daily", 14, "weekly", 60, "monthly", 400, "manual", 90);
-    history.bucket.rules = oldRules;
-    history.withoutRetentionDays = true;
-    for (int day = 0; day < 100; day++) {
-      history.backUp(Duration.ofHours(8), 1);
-      history.tagLikeEarlierVersions();
-    }
+    history.backUpLikeEarlierVersions(100);
     assertThat(history.expiring).as("by the new package with the old template").isEmpty();
-    history.withoutRetentionDays = false;
-    history.bucket.rules = withOldRules ? oldRules : rules;
+    if (!withOldRules) {
+      history.setDays(DEFAULT);
+    }
     history.backUp(Duration.ofHours(8), 30);
     assertThat(history.daysInARow()).isEqualTo(14);
     history.backUp(Duration.ofHours(8), 380);
     assertThat(history.bucket.keys()).hasSizeBetween(25, 45);
+  }
+
+  @Test
+  void rollbackToAnEarlierVersionLosesNothing() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(Duration.ofHours(8), 100);
+    history.backUpLikeEarlierVersions(350);
+    assertThat(history.daysInARow()).isEqualTo(14);
+  }
+
+  /** With hourly backups, a late event is stored after five newer ones. */
+  @Test
+  void eventsInAnotherOrderLoseNothing() throws Exception {
+    BackupHistory history = new BackupHistory(1, DEFAULT);
+    history.faults = true;
+    history.backUp(HOUR, 40);
+    assertThat(history.daysInARow()).isBetween(14, 16);
   }
 
   /** For any schedule, pause and change of the settings. */
