@@ -49,8 +49,12 @@ public final class RepackedFile {
 
   /** Returns the cause and the command that repairs the file, or nothing if it isn't repacked. */
   public static Optional<String> advice(Path file) throws IOException {
-    String name = shellWord(file.toString());
-    try (InputStream in = Files.newInputStream(file)) {
+    return advice(Files.newInputStream(file), shellWord(file.toString()));
+  }
+
+  /** Like {@link #advice(Path)}, for a file that will have this name. Closes the stream. */
+  public static Optional<String> advice(InputStream in, String name) throws IOException {
+    try (in) {
       byte[] start = in.readNBytes(TarHeader.BLOCK_BYTES);
       if (isTar(start)) {
         return repair("was unpacked, for example by a browser", "gzip < " + name);
@@ -62,8 +66,9 @@ public final class RepackedFile {
       }
       ZipEntry zipped = new ZipInputStream(new ByteArrayInputStream(start)).getNextEntry();
       if (zipped != null) {
-        // The zip archive of a folder begins with the folder itself.
-        String member = zipped.getName() + (zipped.isDirectory() ? "*.snap" : "");
+        // The first member can also be a folder or a README.
+        String member =
+            zipped.getName().matches("(?s).*\\.snap(shot)?") ? zipped.getName() : "*.snap";
         return repair("is a zip archive", "unzip -p %s %s".formatted(name, shellWord(member)));
       }
       byte[] content =

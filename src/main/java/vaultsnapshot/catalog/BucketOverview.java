@@ -38,7 +38,7 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
 
   /** Returns whether a key or an address ends as those of any tool's snapshots do. */
   public static boolean looksLikeSnapshot(String key) {
-    return key.matches("(?s).*\\.snap(shot)?(\\.gz)?");
+    return key.matches("(?s).*\\.snap(shot)?(\\.(gz|zip|xz|zst|bz2))?");
   }
 
   /** Returns the cluster if there certainly is no other one. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.config.AwsHttpClients;
 import vaultsnapshot.config.NativeCrypto;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.InterruptHandler;
@@ -15,7 +16,10 @@ import vaultsnapshot.terminal.SafeOutput;
 
 /** Starts the command line. */
 public final class Main {
-  /** These options don't use the crypto provider. Without it, they need a third less time. */
+  /**
+   * These options use neither the crypto provider nor AWS. Without them, they need a third less
+   * time.
+   */
   private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
 
   private Main() {}
@@ -28,6 +32,7 @@ public final class Main {
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     if (Collections.disjoint(List.of(arguments), HELP)) {
       NativeCrypto.install();
+      AwsHttpClients.useByDefault();
     }
     useDefaultRegion(System.getenv());
     CommandContext context =

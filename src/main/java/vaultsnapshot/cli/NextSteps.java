@@ -33,9 +33,14 @@ final class NextSteps {
   }
 
   /** Returns how to find the snapshots from before a restore that began at this time. */
-  static String otherSnapshot(Instant begin) {
+  static String otherSnapshot(RestorePlan plan, Instant begin) {
+    // A scheduled backup may already have stored the new cluster's empty data.
+    String limit =
+        plan.target().contents().isEmpty()
+            ? "the old cluster was lost"
+            : begin.truncatedTo(ChronoUnit.SECONDS).toString();
     return "If this was the wrong snapshot, don't restore 'newest', which soon has this data too. Take one from before %s in 'vault-snapshot list'."
-        .formatted(begin.truncatedTo(ChronoUnit.SECONDS));
+        .formatted(limit);
   }
 
   /** Returns the result, the nodes to restart, and how to check the cluster. */

@@ -114,13 +114,21 @@ final class RecoverCommand implements Callable<Integer> {
     if (target.isPresent() && paths.size() > 1) {
       throw new InvalidInputException("--to", "needs a single PATH");
     }
+    List<Selection> selections = paths.stream().map(path -> Selection.of(path, target)).toList();
+    List<Selection> exclusions =
+        excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList();
+    if (!exclusions.stream()
+        .allMatch(part -> selections.stream().anyMatch(all -> all.contains(part)))) {
+      throw new InvalidInputException(
+          "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
+    }
     try (VaultClient vault = ClusterLogin.connect(context)) {
       SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
       RecoveryRequest request =
           new RecoveryRequest(
               vault.data(ClusterLogin.token(context), context.namespace()),
-              paths.stream().map(path -> Selection.of(path, target)).toList(),
-              excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList(),
+              selections,
+              exclusions,
               version,
               overwrite,
               whole);
@@ -167,7 +175,7 @@ final class RecoverCommand implements Callable<Integer> {
     if (presentKeys.isPresent()) {
       return sealed.unsealWith(presentKeys.get());
     }
-    Optional<String> otherKey = KmsKeyChange.describe(context, file);
+    Optional<String> otherKey = KmsKeyChange.describe(context, file.location(), sealed.seal());
     if (otherKey.isPresent() && !isConfirmed(otherKey.get() + "\nUse this snapshot? [y/N]")) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }
@@ -201,7 +209,7 @@ final class RecoverCommand implements Callable<Integer> {
     });
     for (Selection each : absent) {
       String hint = each.path().matches("[^/]+/?") ? ". For a login method, begin with auth/." : "";
-      context.note("No older snapshot has " + each.path() + hint);
+      context.note("None of the searched snapshots has " + each.path() + hint);
     }
     return absent.isEmpty();
   }

@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.archive.SnapshotMeta;
 import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
+import vaultsnapshot.contents.SealedSnapshot;
 import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.contents.rewrite.SnapshotRewriter.Purpose;
 import vaultsnapshot.errors.InvalidInputException;
@@ -23,6 +24,7 @@ import vaultsnapshot.restore.RestorePlan;
 import vaultsnapshot.restore.RewrittenRestore;
 import vaultsnapshot.restore.TargetCluster;
 import vaultsnapshot.selection.CatalogConnection;
+import vaultsnapshot.selection.KmsKeyChange;
 import vaultsnapshot.selection.SelectedSnapshot;
 import vaultsnapshot.selection.SnapshotFile;
 import vaultsnapshot.selection.SnapshotSelector;
@@ -140,8 +142,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
     context.print(RestoreTexts.whyRewritten(plan, copy));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
-        OpenSnapshot source =
-            SnapshotUnsealer.unseal(context, file.read(), "the snapshot's unseal key", List.of());
+        OpenSnapshot source = unseal(file);
         StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
       if (copy) {
         plan.requireOtherCluster(source);
@@ -155,6 +156,12 @@ final class RestoreCommand implements Callable<Integer> {
             RewrittenRestore.prepare(source, target, purpose, plan.target().plugins()::has));
       }
     }
+  }
+
+  private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
+    SealedSnapshot sealed = file.read();
+    KmsKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
+    return SnapshotUnsealer.unseal(context, sealed, "the snapshot's unseal key", List.of());
   }
 
   private boolean isUndecided(RestorePlan plan) {
@@ -206,8 +213,11 @@ final class RestoreCommand implements Callable<Integer> {
       throw failure;
     }
     context.print(NextSteps.after(plan, replacement, restore));
-    if (!copy && !(snapshot instanceof SnapshotFile)) {
-      context.print(NextSteps.otherSnapshot(begin));
+    boolean usesBucket =
+        !(snapshot instanceof SnapshotFile)
+            || context.environment().text("SNAPSHOT_BUCKET").isPresent();
+    if (!copy && usesBucket) {
+      context.print(NextSteps.otherSnapshot(plan, begin));
     }
   }
 }

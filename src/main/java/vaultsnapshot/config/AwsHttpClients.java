@@ -1,13 +1,22 @@
 package vaultsnapshot.config;
 
 import java.util.Map;
+import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import vaultsnapshot.errors.Problems;
 
 /** Builds HTTP clients for AWS that use the same proxies as those for Vault. */
-public final class AwsHttpClients {
-  private AwsHttpClients() {}
+public final class AwsHttpClients implements SdkHttpService {
+  /** The SDK builds some clients itself, such as those that get credentials from STS and SSO. */
+  public static void useByDefault() {
+    System.setProperty("software.amazon.awssdk.http.service.impl", AwsHttpClients.class.getName());
+  }
+
+  @Override
+  public Apache5HttpClient.Builder createHttpClientBuilder() {
+    return builder();
+  }
 
   /** Returns a builder with the proxies of this process's environment. */
   public static Apache5HttpClient.Builder builder() {

@@ -11,6 +11,11 @@ import java.nio.ByteBuffer;
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
+  static Seal of(String type, SealedMessage rootKey) {
+    String keyId = rootKey.isFromEnterprise() ? "" : rootKey.keyId();
+    return new Seal(type, keyId, ByteBuffer.wrap(rootKey.bytes()));
+  }
+
   /** Returns whether people unseal the cluster with their keys. */
   public boolean isShamir() {
     return type.equals("shamir");
@@ -34,8 +39,8 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   private String stableKeyId() {
     return switch (type) {
-      // The replicas of a multi-Region key have the same ID.
-      case "awskms" -> keyId.replaceFirst(".*/mrk-", "mrk-");
+      // The ARNs of a multi-Region key's replicas differ only in the Region.
+      case "awskms" -> keyId.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
       case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
       case "static" -> keyId;
       // Other seals store only the key's version, which changes with each rotation.

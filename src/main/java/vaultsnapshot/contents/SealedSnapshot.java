@@ -74,6 +74,16 @@ public final class SealedSnapshot {
     return sealConfig("type");
   }
 
+  /** Returns the seal whose key {@link #unseal} needs. */
+  public Seal seal() throws IOException {
+    return Seal.of(sealType(), rootKeyMessage());
+  }
+
+  /** Clusters from before Vault 1.3 store no root key until their first rekey. */
+  private SealedMessage rootKeyMessage() {
+    return new SealedMessage(entries.getOrDefault(ROOT_KEY, sealedChecksums));
+  }
+
   /** Returns the number of unseal keys that {@link #unseal} needs. */
   public int requiredUnsealKeys() throws IOException {
     return Integer.parseInt(sealConfig("secret_threshold"));
@@ -104,9 +114,7 @@ public final class SealedSnapshot {
 
   private OpenSnapshot unseal(SealKeyUnwrapper sealKey, List<byte[]> unsealKeys)
       throws IOException {
-    // Clusters from before Vault 1.3 store no root key until their first rekey.
-    boolean storesRootKey = entries.containsKey(ROOT_KEY);
-    SealedMessage message = new SealedMessage(storesRootKey ? entry(ROOT_KEY) : sealedChecksums);
+    SealedMessage message = rootKeyMessage();
     if (message.isFromEnterprise() || !Keyring.isEncrypted(entry(Keyring.ENTRY))) {
       throw new ExplainedException(
           "This snapshot comes from Vault Enterprise, whose snapshots can't be read.");
@@ -120,7 +128,8 @@ public final class SealedSnapshot {
                     "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them."));
     checkSealedChecksums(sealKey);
     // The root keys are a JSON array with one base64 string.
-    byte[] rootKeys = storesRootKey ? content : jsonArray(Base64.getEncoder().encode(key));
+    byte[] rootKeys =
+        entries.containsKey(ROOT_KEY) ? content : jsonArray(Base64.getEncoder().encode(key));
     byte[] rootKey =
         Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
     try {

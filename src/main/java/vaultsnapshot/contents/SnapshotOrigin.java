@@ -2,7 +2,6 @@ package vaultsnapshot.contents;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,8 +68,6 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
         Json.object(new String(configuration, StandardCharsets.UTF_8))
             .flatMap(json -> Json.line(json, "type"))
             .orElse("");
-    SealedMessage message = new SealedMessage(rootKey);
-    return new Seal(
-        type, message.isFromEnterprise() ? "" : message.keyId(), ByteBuffer.wrap(rootKey));
+    return Seal.of(type, new SealedMessage(rootKey));
   }
 }

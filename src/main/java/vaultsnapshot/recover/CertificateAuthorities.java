@@ -66,7 +66,7 @@ final class CertificateAuthorities implements Items {
   /** The live engine's issuers by their certificates. */
   private final Map<String, JsonObject> liveIssuers = new ConcurrentHashMap<>();
 
-  /** Vault gives imported keys new IDs, so those without a name can't be found again. */
+  /** Vault gives imported keys new IDs, and another key can have the same name. */
   private final Set<JsonObject> importedKeys = ConcurrentHashMap.newKeySet();
 
   CertificateAuthorities(DataApi api, Namespace snapshot, Mount engine, LiveEngine live)
@@ -131,7 +131,7 @@ final class CertificateAuthorities implements Items {
     for (Map.Entry<String, JsonObject> entry : pending.entrySet()) {
       JsonObject key = entry.getValue();
       String path = engine + "key/" + name(key).orElse(entry.getKey());
-      receiver.accept(new Item(path, target -> compareKey(target, key), _ -> importKey(key)));
+      receiver.accept(new Item(path, _ -> compareKey(entry.getKey(), key), _ -> importKey(key)));
     }
     for (Map.Entry<String, JsonObject> role : entries("role/").entrySet()) {
       JsonObject wanted = role(role.getValue());
@@ -149,10 +149,11 @@ final class CertificateAuthorities implements Items {
     return true;
   }
 
-  private Difference compareKey(String target, JsonObject key)
+  private Difference compareKey(String id, JsonObject key)
       throws IOException, InterruptedException {
-    boolean exists = importedKeys.contains(key) || api.read(target).isPresent();
-    return exists ? Difference.SAME : Difference.MISSING;
+    return importedKeys.contains(key) || api.list(live.path() + "keys").contains(id)
+        ? Difference.SAME
+        : new Difference(Difference.State.MISSING, 0, List.of("unless it was recovered before"));
   }
 
   private Difference compareRole(String target, JsonObject role)
@@ -197,13 +198,6 @@ final class CertificateAuthorities implements Items {
     String id = importedIssuer(imported, certificate(entry));
     String issuer = live.path() + "issuer/" + id;
     JsonObject written = api.write(issuer, issuerSettings(entry));
-    Optional<String> keyName = key.flatMap(CertificateAuthorities::name);
-
-    if (keyName.isPresent()) {
-
-      String keyId = written.get("key_id").getAsString();
-      api.write(live.path() + "key/" + keyId, Json.of("key_name", keyName));
-    }
     JsonObject config = entries.getOrDefault("config/issuers", new JsonObject());
     if (hasNoDefault && Json.text(config, "default").equals(Optional.of(oldId))) {
       JsonObject newDefault = config.deepCopy();
@@ -211,6 +205,7 @@ final class CertificateAuthorities implements Items {
       api.write(live.path() + "config/issuers", newDefault);
     }
     liveIssuers.put(certificate(entry), written);
+    nameKey(written.get("key_id").getAsString(), key.flatMap(CertificateAuthorities::name));
   }
 
   /** Vault doesn't return the ID of an issuer that only lacked its key. */
@@ -224,9 +219,27 @@ final class CertificateAuthorities implements Items {
   }
 
   private void importKey(JsonObject key) throws IOException, InterruptedException {
-    JsonObject body = Json.of("pem_bundle", key.get("private_key"), "key_name", name(key));
-    api.write(live.path() + "keys/import", body, body);
+    // If Vault already has the key, it answers with its ID.
+    JsonObject body = Json.of("pem_bundle", key.get("private_key"));
+    String id = api.write(live.path() + "keys/import", body, body).get("key_id").getAsString();
+    nameKey(id, name(key));
     importedKeys.add(key);
+  }
+
+  /** Vault would accept a name twice, and then use any of the two keys. */
+  private void nameKey(String id, Optional<String> name) throws IOException, InterruptedException {
+    if (name.isEmpty()) {
+      return;
+    }
+    for (String other : api.list(live.path() + "keys")) {
+      Optional<JsonObject> key = api.read(live.path() + "key/" + other);
+      if (!other.equals(id) && key.flatMap(found -> Json.text(found, "key_name")).equals(name)) {
+        throw new ExplainedException(
+            "The key is back with the ID %s, but without its name, which another key has now."
+                .formatted(id));
+      }
+    }
+    api.write(live.path() + "key/" + id, Json.of("key_name", name));
   }
 
   private static JsonObject issuerSettings(JsonObject entry) {

@@ -20,7 +20,7 @@ record Difference(State state, int present, List<String> remarks) {
     /** Vault has another value, and would lose it. */
     LOSES_VALUE,
 
-    /** Vault has the same. */
+    /** Vault has the same. A remark says if that will change. */
     SAME,
 
     /** The item differs, but can't or needn't be written. */

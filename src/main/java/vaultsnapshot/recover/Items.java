@@ -3,14 +3,42 @@ package vaultsnapshot.recover;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.contents.KvSecrets;
+import vaultsnapshot.contents.Mount;
+import vaultsnapshot.contents.Namespace;
+import vaultsnapshot.contents.TransitBackups;
 import vaultsnapshot.tasks.Receiver;
+import vaultsnapshot.vault.DataApi;
 
 /**
  * All items of one kind in an engine of a snapshot, such as its secrets. There can be too many to
- * keep them in memory. {@code RecoveryRequest.itemReader} lists the kinds.
+ * keep them in memory. A new kind implements this interface, and gets a line in {@link #readerFor}.
  */
 interface Items {
+  /** Reads the items of an engine, for the live engine that gets them. */
+  @FunctionalInterface
+  interface Reader {
+    Items read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
+  }
+
+  /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
+  static @Nullable Reader readerFor(
+      DataApi api, Namespace snapshot, Mount engine, Optional<Long> version) {
+    KvSecrets secrets = snapshot.kvSecrets();
+    return switch (engine.type()) {
+      case "kv", "generic" ->
+          (selection, live) ->
+              KvItems.of(api, secrets, selection, version, secrets.engineSettings(engine), live);
+      case "transit" ->
+          (_, _) -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
+      case "pki" -> (_, live) -> new CertificateAuthorities(api, snapshot, engine, live);
+      case "system", "ns_system" -> (_, _) -> new Policies(api, snapshot.policies());
+      default -> null;
+    };
+  }
 
   /** Reads them from the snapshot. */
   void read(Receiver<Item> receiver) throws IOException, InterruptedException;

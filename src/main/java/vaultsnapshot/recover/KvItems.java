@@ -11,8 +11,6 @@ import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.tasks.Receiver;
-import vaultsnapshot.tasks.Task;
-import vaultsnapshot.text.Json;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 
@@ -52,15 +50,9 @@ record KvItems(
           "--to contains a part of the API's path. Type %s."
               .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
     }
-    JsonObject config = engine.exists() ? readConfig(api, engine) : engineSettings;
+    JsonObject config = engine.exists() ? engine.readConfig(api) : engineSettings;
     return new KvItems(
         api, secrets, selection.path(), version, engineSettings, engine, config, new TreeSet<>());
-  }
-
-  private static JsonObject readConfig(DataApi api, LiveEngine engine)
-      throws IOException, InterruptedException {
-    Task<JsonObject> read = () -> api.read(engine.path() + "config").orElse(Json.of());
-    return engine.isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
   }
 
   @Override
@@ -77,9 +69,9 @@ record KvItems(
     return new Item(
         found,
         target ->
-            new LiveSecret(api, target, engine)
-                .compare(secret.read(), engineConfig, !path.endsWith("/")),
-        target -> new LiveSecret(api, target, engine).write(secret.read()),
+            new LiveSecret(api, target, engine, engineConfig)
+                .compare(secret.read(), !path.endsWith("/")),
+        target -> new LiveSecret(api, target, engine, engineConfig).write(secret.read()),
         () -> LiveSecret.deletion(secret.read().settings(), engineConfig).stream().toList());
   }
 

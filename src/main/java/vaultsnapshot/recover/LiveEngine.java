@@ -6,6 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.contents.KvMount;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.tasks.Task;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
 import vaultsnapshot.vault.http.VaultException;
@@ -60,6 +61,12 @@ record LiveEngine(String path, String type, JsonObject settings, boolean exists)
    */
   String apiPath(String secret, String kind) {
     return path + kind + "/" + secret.substring(path.length());
+  }
+
+  /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
+  JsonObject readConfig(DataApi api) throws IOException, InterruptedException {
+    Task<JsonObject> read = () -> api.read(path + "config").orElse(Json.of());
+    return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
   }
 
   boolean isVersioned() {

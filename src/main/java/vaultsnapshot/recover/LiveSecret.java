@@ -32,14 +32,21 @@ final class LiveSecret {
   private final DataApi api;
   private final String path;
   private final LiveEngine engine;
+  private final JsonObject engineConfig;
   private final Optional<JsonObject> metadata;
   private final SecretVersions versions;
 
-  /** Reads the secret's settings and versions if it is in KV v2. */
-  LiveSecret(DataApi api, String path, LiveEngine engine) throws IOException, InterruptedException {
+  /**
+   * Reads the secret's settings and versions if it is in KV v2.
+   *
+   * @param engineConfig the live engine's settings that limit versions
+   */
+  LiveSecret(DataApi api, String path, LiveEngine engine, JsonObject engineConfig)
+      throws IOException, InterruptedException {
     this.api = api;
     this.path = path;
     this.engine = engine;
+    this.engineConfig = engineConfig;
     metadata = engine.isVersioned() ? api.read(engine.apiPath(path, "metadata")) : Optional.empty();
     versions = new SecretVersions(metadata);
   }
@@ -47,25 +54,26 @@ final class LiveSecret {
   /**
    * Compares it with a secret of the snapshot.
    *
-   * @param engineConfig the live engine's settings that limit versions
    * @param named whether the user named this secret, so that a {@code vault} command may be better
    */
-  Difference compare(KvSecret wanted, JsonObject engineConfig, boolean named)
-      throws IOException, InterruptedException {
+  Difference compare(KvSecret wanted, boolean named) throws IOException, InterruptedException {
     Optional<JsonElement> value = readValue(wanted);
     List<String> changes =
         new ArrayList<>(metadata.isEmpty() ? List.of() : changedSettings(wanted));
     if (value.isPresent() && isSame(value.get(), wanted.value())) {
+      Optional<String> end =
+          unwantedEnd(wanted).map(time -> "Vault will delete the present version at " + time);
+      if (end.isPresent() && changes.isEmpty() && newVersionsEnd(wanted).isPresent()) {
+        return new Difference(State.SAME, 0, List.of(end.get() + " (delete_version_after)"));
+      }
+      end.ifPresent(changes::add);
       return Difference.ofSettings(changes);
     }
     Optional<Advice> advice = named ? versionOf(wanted).flatMap(this::adviceFor) : Optional.empty();
     if (advice.isPresent()) {
       return Difference.because(advice.get().text());
     }
-    // A secret of KV v1 has no settings, so the present ones stay.
-    JsonObject own =
-        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings();
-    deletion(own, engineConfig).ifPresent(changes::add);
+    newVersionsEnd(wanted).ifPresent(changes::add);
     if (value.isEmpty()) {
       return new Difference(State.MISSING, 0, changes);
     }
@@ -79,6 +87,26 @@ final class LiveSecret {
         "to undo this later, run: vault kv rollback -version=%d %s"
             .formatted(versions.current(), quotedPath()));
     return new Difference(State.DIFFERENT, 0, changes);
+  }
+
+  /** Returns when Vault will delete the present version, if the snapshot's version had no end. */
+  private Optional<Instant> unwantedEnd(KvSecret wanted) {
+    boolean hadEnd =
+        wanted
+            .metadata()
+            .filter(version -> !version.get("deletion_time").getAsString().isEmpty())
+            .isPresent();
+    return metadata.isEmpty() || hadEnd
+        ? Optional.empty()
+        : versions.deletionTime(versions.current());
+  }
+
+  /** Says whether Vault deletes a version that {@link #write} adds. */
+  private Optional<String> newVersionsEnd(KvSecret wanted) {
+    // A secret of KV v1 has no settings, so the present ones stay.
+    return deletion(
+        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings(),
+        engineConfig);
   }
 
   /** Returns the present value, or nothing if there is none or if it is deleted. */
@@ -175,6 +203,10 @@ final class LiveSecret {
     if (!undelete && !rollback) {
       return Optional.of(Advice.UNCHANGED);
     }
+    if (deletion(metadata.orElse(NEW_METADATA), engineConfig).isPresent()) {
+      // Vault would delete the version again, and its commands don't say so.
+      return Optional.empty();
+    }
     return Optional.of(
         new Advice(
             "Vault still has version %s, which has this value. Nothing was changed. To make it current, run:%s%s"
@@ -200,7 +232,9 @@ final class LiveSecret {
         refused = Optional.of(failure);
       }
     }
-    if (!readValue(wanted).filter(live -> isSame(live, wanted.value())).isPresent()) {
+    // Vault decides on a version's end when it is written, so only a new one stays.
+    if (readValue(wanted).filter(live -> isSame(live, wanted.value())).isEmpty()
+        || (unwantedEnd(wanted).isPresent() && newVersionsEnd(wanted).isEmpty())) {
       JsonObject options = Json.of("cas", versions.current());
       JsonObject body = Json.of("options", options, "data", wanted.value());
       api.write(engine.apiPath(path, "data"), body, wanted.data());

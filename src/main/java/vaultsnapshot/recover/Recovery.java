@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
+import vaultsnapshot.errors.InvalidInputException;
 import vaultsnapshot.recover.Difference.State;
 import vaultsnapshot.tasks.ParallelCalls;
 import vaultsnapshot.tasks.Receiver;
@@ -44,6 +46,7 @@ public final class Recovery {
   private final Map<String, MissingEngine> missingEngines = new LinkedHashMap<>();
   private final Map<String, Difference> chosen = new ConcurrentSkipListMap<>();
   private final Map<String, Difference> kept = new ConcurrentSkipListMap<>();
+  private final Map<String, Difference> expiring = new ConcurrentSkipListMap<>();
   private final AtomicInteger comparisons = new AtomicInteger();
   private final AtomicInteger same = new AtomicInteger();
   private final Set<String> recovered = ConcurrentHashMap.newKeySet();
@@ -87,12 +90,18 @@ public final class Recovery {
       throws IOException, InterruptedException {
 
     AtomicInteger found = new AtomicInteger();
+    AtomicBoolean isFolder = new AtomicBoolean();
     TreeSet<String> others = new TreeSet<>();
+    List<Selection> unmatched =
+        new ArrayList<>(excluded.stream().filter(selection::contains).toList());
     Items counted =
         receiver ->
             items.read(item -> {
+              unmatched.removeIf(part -> part.targetOf(item.path()).isPresent());
               if (selection.targetOf(item.path()).isPresent()) {
                 found.incrementAndGet();
+              } else if (item.path().startsWith(selection.path() + "/")) {
+                isFolder.set(true);
               } else if (others.size() < SHOWN) {
                 others.add(item.path());
               }
@@ -100,6 +109,11 @@ public final class Recovery {
             });
     Action compare = (item, target) -> compare(item, target, !selection.isFolder());
     forEach(new Source(selection, List.of(), counted), compare);
+    if (found.get() == 0 && isFolder.get()) {
+      throw new ExplainedException(
+          "This is a folder. To recover all of it, type "
+              + Printable.shellWord(selection.path() + "/"));
+    }
     if (found.get() == 0) {
       throw new MissingFromSnapshotException(
           "%s isn't in this snapshot. %s"
@@ -108,6 +122,14 @@ public final class Recovery {
                   others.isEmpty()
                       ? "Its engine is empty."
                       : "The snapshot has: " + Printable.line(String.join(", ", others))));
+    }
+    items.deleted().forEach(path -> unmatched.removeIf(part -> part.targetOf(path).isPresent()));
+    // After a typing error, the command would replace exactly what the user wants to keep.
+    if (!unmatched.isEmpty()) {
+      throw new InvalidInputException(
+          "--exclude",
+          "%s isn't in this snapshot. End a folder with a slash"
+              .formatted(Printable.line(unmatched.getFirst().path())));
     }
     forEach(new Source(selection, settings, _ -> {}), compare);
     sources.add(new Source(selection, settings, items));
@@ -174,7 +196,10 @@ public final class Recovery {
             kept.put(path, difference);
           }
         }
-        case SAME -> same.incrementAndGet();
+        case SAME -> {
+          same.incrementAndGet();
+          difference.remarks().forEach(_ -> expiring.put(path, difference));
+        }
         case FINAL -> unrecovered.add(path, difference.remarks().getFirst());
       }
     } catch (ExplainedException failure) {
@@ -207,6 +232,7 @@ public final class Recovery {
     append(text, "Missing in Vault", chosen, true);
     append(text, "Different, and will be replaced", chosen, false);
     append(text, "Different. To replace them, add --overwrite", kept, false);
+    append(text, "The same, but only for now", expiring, false);
     text.append("The same: ").append(same);
     if (size() == 0) {
       text.append("\nNothing was changed.");

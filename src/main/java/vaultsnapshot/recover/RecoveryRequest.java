@@ -5,13 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 import vaultsnapshot.contents.KvMount;
-import vaultsnapshot.contents.KvSecrets;
 import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.contents.Mount;
 import vaultsnapshot.contents.Namespace;
-import vaultsnapshot.contents.TransitBackups;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
@@ -31,12 +28,6 @@ public record RecoveryRequest(
     Optional<Long> version,
     boolean overwrite,
     boolean whole) {
-  /** Reads the items of an engine, for the live engine that gets them. */
-  @FunctionalInterface
-  private interface ItemReader {
-    Items read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
-  }
-
   /** Returns the request for other paths. */
   public RecoveryRequest with(List<Selection> others) {
     return new RecoveryRequest(api, others, excluded, version, overwrite, whole);
@@ -64,7 +55,8 @@ public record RecoveryRequest(
     return engine.isPresent()
             && engine.get().isVersioned()
             && path.length() > engine.get().path().length()
-        ? new LiveSecret(api, path, engine.get()).adviceFor(time, version)
+        ? new LiveSecret(api, path, engine.get(), engine.get().readConfig(api))
+            .adviceFor(time, version)
         : Optional.empty();
   }
 
@@ -96,7 +88,7 @@ public record RecoveryRequest(
                 new MissingFromSnapshotException(
                     "%s isn't in this snapshot. Its engines and login methods are: %s"
                         .formatted(typed.path(), String.join(", ", snapshot.enginePaths()))));
-    ItemReader reader = itemReader(snapshot, engine);
+    Items.Reader reader = Items.readerFor(api, snapshot, engine, version);
     if (whole || reader == null) {
       requireWholeMount(snapshot, engine, typed);
       recovery.addWholeMount(engine);
@@ -160,21 +152,6 @@ public record RecoveryRequest(
               .formatted(
                   Printable.line(path), mount.isHalfRemoved() ? "already half removed" : "empty"));
     }
-  }
-
-  /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
-  private @Nullable ItemReader itemReader(Namespace snapshot, Mount engine) {
-    KvSecrets secrets = snapshot.kvSecrets();
-    return switch (engine.type()) {
-      case "kv", "generic" ->
-          (selection, live) ->
-              KvItems.of(api, secrets, selection, version, secrets.engineSettings(engine), live);
-      case "transit" ->
-          (_, _) -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
-      case "pki" -> (_, live) -> new CertificateAuthorities(api, snapshot, engine, live);
-      case "system", "ns_system" -> (_, _) -> new Policies(api, snapshot.policies());
-      default -> null;
-    };
   }
 
   /** Returns the engine that gets the data. It may have to be enabled again. */

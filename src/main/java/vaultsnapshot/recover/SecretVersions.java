@@ -57,8 +57,14 @@ final class SecretVersions {
 
   /** Returns whether the version is deleted, but not destroyed. */
   boolean isDeleted(long version) {
-    String time = field(version, "deletion_time");
-    return !time.isEmpty() && Instant.parse(time).isBefore(Instant.now());
+    return deletionTime(version).filter(Instant.now()::isAfter).isPresent();
+  }
+
+  /** Returns when the version was deleted, or will be. */
+  Optional<Instant> deletionTime(long version) {
+    return Optional.of(field(version, "deletion_time"))
+        .filter(time -> !time.isEmpty())
+        .map(Instant::parse);
   }
 
   private List<Long> writtenBefore(Instant time) {

@@ -32,6 +32,11 @@ public record Selection(String path, String target) {
     return isFolder() ? this : new Selection(path + "/", target + "/");
   }
 
+  /** Returns whether {@code part} is this path, or in the folder of this name. */
+  public boolean contains(Selection part) {
+    return part.asFolder().path.startsWith(asFolder().path);
+  }
+
   /** Removes blanks and a slash at the end, as {@code vault kv get} does. */
   Selection stripped() {
     return new Selection(path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""));

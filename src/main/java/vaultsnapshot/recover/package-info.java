@@ -1,6 +1,6 @@
 /**
- * Compares the contents of a snapshot with a live cluster and writes them back. A new kind of item
- * implements {@code Items}, and gets a line in {@code RecoveryRequest.itemReader}.
+ * Compares the contents of a snapshot with a live cluster and writes them back. {@code Items} lists
+ * the kinds of data.
  */
 @NullMarked
 package vaultsnapshot.recover;

@@ -14,6 +14,7 @@ import vaultsnapshot.config.StorageSettings;
  * @param eTag with its quotes. Reads compare it, so you restore the same bytes that you verified
  * @param crc32c the checksum of the complete object in base64, if S3 has one
  * @param metadata the user-defined metadata, with names in lower case
+ * @param storageClass right after a commit, the one that the upload asked for
  * @param replicationStatus PENDING, COMPLETED, FAILED, or REPLICA for the copy itself; empty if the
  *     object isn't replicated, and right after a commit
  */

@@ -26,17 +26,27 @@ public final class KmsKeyChange {
 
   private KmsKeyChange() {}
 
-  /** Returns a warning if the snapshot comes from the bucket, and earlier ones have another key. */
-  public static Optional<String> describe(CommandContext context, TemporarySnapshot snapshot)
+  /**
+   * Returns a warning if the snapshot comes from the bucket, and earlier ones have another key.
+   *
+   * @param seal the one that will decrypt it. A forged archive can show another one at its
+   *     beginning
+   */
+  public static Optional<String> describe(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
-    Seal seal = snapshot.seal();
-    if (!seal.type().equals("awskms")
-        || !CatalogConnection.isAddress(snapshot.location())
-        || CatalogConnection.foreignKey(snapshot.location()).isPresent()) {
+    if (!seal.type().equals("awskms") || !CatalogConnection.isAddress(location)) {
       return Optional.empty();
     }
-    try (CatalogConnection store = CatalogConnection.openFor(context, snapshot.location())) {
-      for (ListedSnapshot earlier : earlier(store.catalog().list(), snapshot.location())) {
+    try (CatalogConnection store = CatalogConnection.openFor(context, location)) {
+      List<ListedSnapshot> all =
+          CatalogConnection.foreignKey(location).isPresent()
+              ? List.of()
+              : earlier(store.catalog().list(), location);
+      if (all.isEmpty()) {
+        context.note(
+            "No earlier snapshot shows your cluster's KMS key. Check the key below yourself.");
+      }
+      for (ListedSnapshot earlier : all) {
         Optional<String> other = otherKey(store, earlier, seal);
         if (other.isPresent()) {
           return Optional.of(

@@ -21,7 +21,6 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
           store.catalog().list().stream()
               .dropWhile(snapshot -> !location.endsWith("/" + snapshot.name().key()))
               .skip(1)
-              .filter(snapshot -> !snapshot.name().beforeRestore())
               .toList());
     }
   }
@@ -43,7 +42,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
     boolean read(String key) throws IOException, InterruptedException;
   }
 
-  /** Reads them from the newest to the oldest, except archived ones, which it names. */
+  /** Reads them from the newest to the oldest, and names those that it skips. */
   public void search(Reader reader) throws IOException, InterruptedException {
     for (int i = 0; i < newestFirst.size(); i++) {
       ListedSnapshot snapshot = newestFirst.get(i);
@@ -51,6 +50,11 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       context.note("Searching snapshot %d of %d.".formatted(i + 1, newestFirst.size()));
       if (snapshot.isArchived()) {
         context.note("Not searched: %s is archived in S3.".formatted(key));
+      } else if (snapshot.name().beforeRestore()) {
+        // Its values may be the wrong ones that made the restore necessary.
+        context.note(
+            "Not searched: %s has the data that a restore replaced. To use it, add --snapshot %s"
+                .formatted(key, key));
       } else if (reader.read(key)) {
         return;
       }

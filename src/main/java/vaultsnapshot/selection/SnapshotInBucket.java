@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.archive.RepackedFile;
 import vaultsnapshot.catalog.ObjectMetadata;
 import vaultsnapshot.catalog.SnapshotName;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.s3.BucketObject;
+import vaultsnapshot.terminal.Deadlines;
 import vaultsnapshot.text.Printable;
 
 /** One version of a snapshot in S3. */
@@ -23,6 +25,19 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
               .formatted(store.settings().location(key)));
     }
     return new SnapshotInBucket(store, version.get());
+  }
+
+  /** Selects a snapshot that another tool has stored, and may have packed. */
+  static SnapshotInBucket selectForeign(CatalogConnection store, String key)
+      throws IOException, InterruptedException {
+    SnapshotInBucket snapshot = select(store, key);
+    Optional<String> advice = RepackedFile.advice(snapshot.open(Deadlines.lookUp()), "download");
+    if (advice.isPresent()) {
+      throw new ExplainedException(
+          "Vault can't use this file as it is. Download it:\n  aws s3 cp %s download\nThe file %s"
+              .formatted(Printable.shellWord(snapshot.location()), advice.get()));
+    }
+    return snapshot;
   }
 
   @Override

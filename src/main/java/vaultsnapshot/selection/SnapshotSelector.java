@@ -28,8 +28,9 @@ public final class SnapshotSelector {
     }
     CatalogConnection store = CatalogConnection.openFor(context, argument);
     Optional<String> foreign = CatalogConnection.foreignKey(argument);
-    return SnapshotInBucket.select(
-        store, foreign.isPresent() ? foreign.get() : name(context, store, argument).key());
+    return foreign.isPresent()
+        ? SnapshotInBucket.selectForeign(store, foreign.get())
+        : SnapshotInBucket.select(store, name(context, store, argument).key());
   }
 
   /** Returns the name of the snapshot in {@code store} that {@code argument} selects. */

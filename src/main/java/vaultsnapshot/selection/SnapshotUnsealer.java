@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import vaultsnapshot.contents.EnteredKeys;
 import vaultsnapshot.contents.KmsSealKey;
 import vaultsnapshot.contents.OpenSnapshot;
 import vaultsnapshot.contents.SealedSnapshot;
-import vaultsnapshot.contents.TypedKeys;
 import vaultsnapshot.contents.WrongKeyException;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.terminal.CommandContext;
@@ -57,7 +57,7 @@ public final class SnapshotUnsealer {
       throws IOException, InterruptedException {
     boolean terminal = StandardInput.hide();
     boolean interrupted = false;
-    try (TypedKeys keys = new TypedKeys(snapshot)) {
+    try (EnteredKeys keys = new EnteredKeys(snapshot)) {
       String unreadable = "";
       for (int line = 1; true; line++) {
         String name = keys.next(keyName);

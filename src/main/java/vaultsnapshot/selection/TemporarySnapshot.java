@@ -3,9 +3,7 @@ package vaultsnapshot.selection;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import vaultsnapshot.contents.Seal;
 import vaultsnapshot.contents.SealedSnapshot;
-import vaultsnapshot.contents.SnapshotOrigin;
 import vaultsnapshot.stream.StagedFile;
 import vaultsnapshot.terminal.CommandContext;
 import vaultsnapshot.terminal.ProgressLine;
@@ -51,11 +49,6 @@ public final class TemporarySnapshot implements AutoCloseable {
   /** Returns the path or address of the original. */
   public String location() {
     return original.location();
-  }
-
-  /** Reads the seal, which needs no key. */
-  Seal seal() throws IOException {
-    return SnapshotOrigin.readBeginning(file.open()).seal();
   }
 
   /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */

@@ -1,6 +1,9 @@
 package vaultsnapshot.text;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -14,6 +17,7 @@ public final class Printable {
   private static final Pattern IN_LINE = Pattern.compile(CONTROL + "]");
   private static final Pattern IN_LINES = Pattern.compile(CONTROL + "&&[^\n\t]]");
 
+  private static final Pattern NOT_IN_QUOTES = Pattern.compile("'|" + IN_LINE.pattern());
   private static final Pattern SHELL_WORD = Pattern.compile("[\\w@%+:,./-]+");
 
   private Printable() {}
@@ -30,16 +34,23 @@ public final class Printable {
 
   /**
    * Returns a word of a command that people copy into a shell, where {@code $(...)} in a name must
-   * not run.
+   * not run. The word never has a quote inside, so it also stays one word in a JSON log line, whose
+   * backslashes are doubled, and in shells that don't know {@code $'...'}.
    */
   public static String shellWord(String text) {
     if (SHELL_WORD.matcher(text).matches()) {
       return text;
     }
-    // Only $'...' can contain control characters. sh doesn't know it, but bash and zsh do.
-    return IN_LINE.matcher(text).find()
-        ? "$'" + line(text.replace("\\", "\\\\").replace("'", "\\'")) + "'"
-        : "'" + text.replace("'", "'\\''") + "'";
+    return NOT_IN_QUOTES.matcher(text).find()
+        ? "$'"
+            + NOT_IN_QUOTES.matcher(text.replace("\\", "\\\\")).replaceAll(Printable::bytes)
+            + "'"
+        : "'" + text + "'";
+  }
+
+  private static String bytes(MatchResult found) {
+    byte[] bytes = found.group().getBytes(StandardCharsets.UTF_8);
+    return HexFormat.of().withPrefix("\\\\x").formatHex(bytes);
   }
 
   private static String escape(Pattern characters, String text) {

@@ -29,6 +29,7 @@ final class RepackedFileTest {
         "mkdir a && tar -xzf ../original -C a && cd a && tar -czf \"../it's one.snap\" *",
         "cp ../original 'raft 1.snap' && zip -q a.zip 'raft 1.snap' && mv a.zip \"it's one.snap\"",
         "mkdir a && cp ../original a/raft.snap && zip -qr a.zip a && mv a.zip \"it's one.snap\"",
+        "cp ../original raft.snap && echo > README && zip -q a.zip README raft.snap && mv a.zip \"it's one.snap\"",
         "xz < ../original > \"it's one.snap\"",
         "zstd < ../original > \"it's one.snap\"",
         "bzip2 < ../original > \"it's one.snap\"",

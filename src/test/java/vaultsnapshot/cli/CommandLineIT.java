@@ -229,11 +229,13 @@ final class CommandLineIT {
       environment.putAll(
           Map.of(
               "AWS_CONFIG_FILE", config.toString(),
-              "AWS_ENDPOINT_URL_STS", sts.url("/").toString(),
+              "AWS_ENDPOINT_URL_STS", "http://127.0.0.1:" + sts.getPort(),
               "AWS_EC2_METADATA_DISABLED", "true",
               "AWS_ACCESS_KEY_ID", "",
               "AWS_SECRET_ACCESS_KEY", "",
               "AWS_REGION", ""));
+      // The SDK's own client for STS wouldn't understand this NO_PROXY.
+      environment.putAll(Map.of("HTTP_PROXY", "http://127.0.0.1:1", "NO_PROXY", "127.0.0.0/8"));
       environment.put("AWS_PROFILE", "role");
       assertThat(new CommandLineProcess(folder, environment).run("list").err())
           .startsWith("No snapshot found");
@@ -339,6 +341,11 @@ final class CommandLineIT {
     assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
     assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();
     assertThat(cli.run("snapshot").err()).contains("CLUSTER_NAME isn't set");
+    s3().putObject(
+            request -> request.bucket(own).key("raft.snap.bz2"), RequestBody.fromString("BZh9"));
+    assertThat(cli.run("verify", address + "raft.snap.bz2").err())
+        .containsSubsequence(
+            "aws s3 cp " + address + "raft.snap.bz2 download", "bzip2 -d < download");
 
     s3().putObject(request -> request.bucket(own).key(key.replace("prod", "test")), Path.of(VAULT));
     Result unclear = cli.run("usage", "--without-keys");

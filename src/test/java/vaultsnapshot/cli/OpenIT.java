@@ -25,9 +25,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
 import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.docs.Shell;
 import vaultsnapshot.local.BaoApi;
 import vaultsnapshot.local.BaoSetup;
 import vaultsnapshot.local.InstalledTools;
@@ -169,6 +173,30 @@ final class OpenIT {
         .contains("production, 2026-12-17 06:00 UTC, is open.");
     assertThat(admin.list("sys/leases/lookup/")).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);
+  }
+
+  /** The page's commands, with the paths of this cluster. */
+  @ParameterizedTest
+  @EnumSource
+  @Tag("vault")
+  void pageShowsWhoCouldReadASecret(Shell shell) throws Exception {
+    String commands =
+        Page.read("docs/recover.md")
+            .section("Who could")
+            .commands()
+            .replace("secret/data/app/db", "app/db")
+            .replace("auth/userpass/", "auth/people/");
+    String exports =
+        Files.readString(opened.out()).replaceAll("(?m)^(?! *(export|unset) ).*\n", "");
+    String vault = "vault() { '%s' \"$@\"; }\n".formatted(Product.chosen().program());
+
+    // The page's loops go on after lists that are empty.
+    String screen =
+        shell.type("set +e +o pipefail\n" + vault + exports + commands, folder, Map.of());
+
+    assertThat(screen)
+        .contains("reader: read", "default: deny")
+        .containsPattern("auth/people/users/ann: .*policies +\\[reader]");
   }
 
   @Test

@@ -125,8 +125,8 @@ final class RecoverEnginesIT {
     RecoverIT.mount(api, "expiry", "2");
     api.post("expiry/data/app", json("{'data': {'password': 'old'}}"));
     String file = snapshot("expiry");
-    api.post("expiry/destroy/app", json("{'versions': [1]}"));
-    api.post("expiry/metadata/app", json("{'delete_version_after': '20s'}"));
+    api.post("expiry/metadata/app", json("{'delete_version_after': '20m'}"));
+    api.post("expiry/data/app", json("{'data': {'password': 'wrong'}}"));
     api.post("expiry/config", json("{'delete_version_after': '2h'}"));
     TestCommandLine cli = new TestCommandLine(variables());
 
@@ -136,6 +136,58 @@ final class RecoverEnginesIT {
         .containsSubsequence("change delete_version_after, Vault will delete it after 2h", "[y/N]");
     assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
         .isEqualTo("0s");
+
+    recover(cli, "expiry/app", file);
+    assertThat(cli.out())
+        .contains("only for now: 1\n  expiry/app: Vault will delete the present version at");
+
+    api.post("expiry/config", json("{'delete_version_after': '0s'}"));
+    assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
+    assertThat(api.get("expiry/data/app").data().toString())
+        .contains("old", "\"deletion_time\":\"\"");
+  }
+
+  /** Terraform creates a new key with the old name, but the CA has signed the old key's request. */
+  @Test
+  void pendingKeyComesBackBesideAnotherOneWithItsName() {
+    api.post("sys/mounts/pending", json("{'type': 'pki'}"));
+    JsonObject key = json("{'key_name': 'ca', 'key_type': 'ec'}");
+    api.post("pending/keys/generate/internal", key);
+    String original = api.get("pending/key/ca").data().get("subject_key_id").getAsString();
+    String file = snapshot("pending");
+    api.delete("pending/key/ca");
+    api.post("pending/keys/generate/internal", key);
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err()).contains("pending/key/ca", "without its name");
+    assertThat(api.list("pending/keys"))
+        .map(id -> api.get("pending/key/" + id).data().get("subject_key_id").getAsString())
+        .hasSize(2)
+        .contains(original);
+    api.delete("pending/key/ca");
+    for (int run = 0; run < 2; run++) {
+      assertThat(recover(cli, "pending/", file, "yes")).as(cli::err).isZero();
+    }
+    assertThat(api.get("pending/key/ca").data().get("subject_key_id").getAsString())
+        .isEqualTo(original);
+  }
+
+  @Test
+  void excludedPathMustExist() {
+    RecoverIT.mount(api, "except", "1");
+    List.of("a", "team/b").forEach(name -> api.post("except/" + name, json("{'value': 'old'}")));
+    String file = snapshot("except");
+    List.of("a", "team/b").forEach(name -> api.delete("except/" + name));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    for (String wrong : List.of("team/", "except/team", "except/taem/")) {
+      assertThat(recover(cli, "except/", file, "yes", "--exclude", wrong))
+          .isEqualTo(ExitCode.USAGE);
+    }
+    assertThat(recover(cli, "except/", file, "yes", "--exclude", "except/team/")).isZero();
+    assertThat(api.list("except")).containsExactly("a");
   }
 
   @Test
@@ -185,9 +237,9 @@ final class RecoverEnginesIT {
     TestCommandLine cli = new TestCommandLine(variables());
 
     recover(cli, "$(id)/it's/db", file);
-    assertThat(cli.err()).contains("undelete -versions=1 '$(id)/it'\\''s/db'");
+    assertThat(cli.err()).contains("undelete -versions=1 $'$(id)/it\\x27s/db'");
     recover(cli, "$(id)/it's", file);
-    assertThat(cli.err()).contains("is a folder", "vault-snapshot recover '$(id)/it'\\''s/'");
+    assertThat(cli.err()).contains("is a folder", "vault-snapshot recover $'$(id)/it\\x27s/'");
     api.delete("sys/mounts/$(id)");
     recover(cli, "$(id)/", file, "no");
     assertThat(cli.out()).contains("vault secrets enable -path='$(id)' ");

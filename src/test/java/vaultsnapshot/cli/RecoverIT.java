@@ -503,6 +503,8 @@ final class RecoverIT {
           .containsSubsequence("another key", ":111122223333:", ":000000000000:", "[y/N]");
       assertThat(refused.err()).doesNotContain("Decrypting");
       assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(cli.answer(answers(""), "restore", "newest", "--move").out())
+          .contains("another key");
       assertThat(cli.answer(List.of("yes", "no"), "recover", "secret/a/b").out())
           .contains("Missing in Vault");
 

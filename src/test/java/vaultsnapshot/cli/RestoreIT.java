@@ -96,6 +96,9 @@ final class RestoreIT {
             production.leader().address().toString(),
             "secrets engines app/");
     assertThat(fromS3.err()).contains("expected '127.0.0.1'", "The cluster was not changed");
+    assertThat(wrongVariable.run("restore", "newest", "--confirm", "typed-key").err())
+        .contains("Wrong host name")
+        .doesNotContain("typed-key");
 
     Result fromFile =
         wrongVariable.run("restore", stagingSnapshot.toString(), "--confirm", "staging");

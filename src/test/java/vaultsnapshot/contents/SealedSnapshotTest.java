@@ -43,6 +43,17 @@ final class SealedSnapshotTest {
         .hasMessageContaining("comes from Vault Enterprise");
   }
 
+  /** Otherwise, a forged snapshot could avoid the comparison with the KMS key of earlier ones. */
+  @Test
+  void sealIsTheOneThatDecrypts() throws Exception {
+    byte[] disguised = "{\"type\":[\"awskms\"]}".getBytes(US_ASCII);
+    SealedSnapshot forged =
+        sealed(
+            ChangedSnapshotTest.change(
+                entries -> entries.put("core/seal-config", disguised), true));
+    assertThat(forged.seal().type()).isEqualTo(forged.sealType()).isEqualTo("awskms");
+  }
+
   @Test
   void combinedKeyIsTheRootKeyOfClustersFromBeforeVault13() throws Exception {
     SealedSnapshot old = sealed(read(BEFORE_1_3));

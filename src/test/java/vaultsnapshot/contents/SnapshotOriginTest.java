@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,9 @@ final class SnapshotOriginTest {
     assertThat(
             key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/5678")))
         .isFalse();
+    assertThat(List.of("999999999999:key/mrk-1234", "111122223333:alias/mrk-1234"))
+        .noneMatch(
+            other -> key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:" + other)));
     assertThat(key.hasKeyOf(sealWithKey("shamir", ""))).isFalse();
     assertThat(
             sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/1")

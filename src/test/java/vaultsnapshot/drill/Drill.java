@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.local.BaoApi;
 import vaultsnapshot.local.BaoSetup;
 import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.KvStore;
@@ -180,6 +181,14 @@ public final class Drill implements AutoCloseable {
   private void walk(List<String> blocks) throws IOException, InterruptedException {
     for (String block : blocks) {
       walked.add(block);
+      if (block.contains("vault login")) {
+        // An unsealed node answers 500 until the election is over.
+        BaoApi first = cluster.nodes().getFirst().api().withToken(token);
+        Waiting.until(
+            "an active node",
+            LIMIT,
+            () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
+      }
       String output = terminal.run(local(block), this::answer);
       if (block.contains("vault-snapshot restore")) {
         checkRestore(output);

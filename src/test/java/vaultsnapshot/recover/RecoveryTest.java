@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.contents.MissingFromSnapshotException;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.recover.Difference.State;
@@ -63,6 +65,16 @@ final class RecoveryTest {
     recovery.add(select("kv/"), List.of(), items());
     recovery.write(progress::add);
     assertThat(live).containsOnlyKeys("kv/c");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kv/a", "kv/mistyped/"})
+  void exclusionThatMatchesNothingIsRefused(String path) {
+    snapshot.put("kv/a/1", "old");
+    Recovery recovery = new Recovery(List.of(select(path)), true, () -> {}, _ -> {});
+
+    assertThatThrownBy(() -> recovery.add(select("kv/"), List.of(), items()))
+        .hasMessageContaining("--exclude: " + path + " isn't in this snapshot");
   }
 
   @Test
@@ -151,6 +163,13 @@ final class RecoveryTest {
     recovery.write(progress::add);
     assertThat(recovery.unrecovered().describe()).contains("Not recovered: 102", "kv/hanging");
     assertThat(recovery.describeRest()).contains("0 of 102 entries", "The same command");
+  }
+
+  @Test
+  void folderWithoutASlashIsExplained() {
+    snapshot.put("transit/keys/a", "old");
+    assertThatThrownBy(() -> recover("transit/keys", false))
+        .hasMessageEndingWith("type transit/keys/");
   }
 
   @Test

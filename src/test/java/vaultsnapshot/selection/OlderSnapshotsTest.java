@@ -36,10 +36,16 @@ final class OlderSnapshotsTest {
             List.of(
                 snapshot("2026-12-09", "STANDARD"),
                 snapshot("2026-12-08", "GLACIER"),
+                new ListedSnapshot(
+                    new SnapshotName("prod", Instant.EPOCH, Optional.of("before-restore")),
+                    Instant.EPOCH,
+                    0,
+                    "STANDARD",
+                    true),
                 snapshot("2026-12-07", "STANDARD"),
                 snapshot("2026-12-06", "STANDARD"),
                 snapshot("2026-12-05", "STANDARD")));
-    assertThat(older.describe()).isEqualTo("5 older snapshots (13 MB)");
+    assertThat(older.describe()).isEqualTo("6 older snapshots (13 MB)");
 
     List<String> read = new ArrayList<>();
     older.search(key -> {
@@ -52,7 +58,10 @@ final class OlderSnapshotsTest {
             "prod/20261207T000000Z.snap",
             "prod/20261206T000000Z.snap");
     assertThat(err.toString(StandardCharsets.UTF_8))
-        .contains("Not searched: prod/20261208T000000Z.snap is archived", "snapshot 4 of 5");
+        .contains(
+            "Not searched: prod/20261208T000000Z.snap is archived",
+            "before-restore.snap has the data that a restore replaced",
+            "snapshot 5 of 6");
   }
 
   private static ListedSnapshot snapshot(String day, String storageClass) {

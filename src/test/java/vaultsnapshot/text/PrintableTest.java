@@ -2,8 +2,10 @@ package vaultsnapshot.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,13 +23,27 @@ final class PrintableTest {
         "a b\\c\"",
         "~",
         "line\nbreak \\ '$(id)'",
-        "m\u00fcller"
+        "m\u00fcller",
+        "\u200b0\udb40\udc01"
       })
   void shellUnderstandsTheSameWord(String text) throws IOException {
-    Process shell =
-        new ProcessBuilder("bash", "-c", "printf %s " + Printable.shellWord(text)).start();
-    assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .isEqualTo(text);
+    assertThat(print("bash", Printable.shellWord(text))).isEqualTo(text);
+  }
+
+  /** People copy the audit's commands from its JSON log, and some use a plain sh. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a';echo $((6*7));#", "\n';echo $((6*7)) #", "\\\";echo $((6*7));'"})
+  void nameNeverRuns(String name) throws IOException {
+    String word = Printable.shellWord(name);
+    String logged = new JsonPrimitive(word).toString().replaceAll("^\"|\"$", "");
+
+    assertThat(List.of(print("bash", logged), print("sh", logged), print("sh", word)))
+        .allMatch(output -> output.contains("6*7") && !output.contains("42"));
+  }
+
+  private static String print(String shell, String word) throws IOException {
+    Process process = new ProcessBuilder(shell, "-c", "printf %s " + word).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The unseal keys that the user entered for a snapshot. One can be wrong, and nothing shows which,
  * so {@link #open} tries all combinations.
  */
-public final class TypedKeys implements AutoCloseable {
+public final class EnteredKeys implements AutoCloseable {
   /** With more keys, trying all combinations would take too long. */
   private static final int MAX_KEYS = 12;
 
@@ -26,7 +26,7 @@ public final class TypedKeys implements AutoCloseable {
 
   private final List<byte[]> keys = new ArrayList<>();
 
-  public TypedKeys(SealedSnapshot snapshot) throws IOException {
+  public EnteredKeys(SealedSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     this.required = snapshot.requiredUnsealKeys();
     this.isStatic = snapshot.sealType().equals("static");
