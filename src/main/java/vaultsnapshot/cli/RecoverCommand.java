@@ -163,6 +163,10 @@ final class RecoverCommand implements Callable<Integer> {
         Recovery recovery = recover(request, file, opened, vault);
         recovery.absent().values().forEach(context::note);
         absent = List.copyOf(recovery.absent().keySet());
+        if (!absent.isEmpty() && context.namespace().isEmpty() && !opened.namespaces().isEmpty()) {
+          context.note(
+              "For a path in a namespace, set VAULT_NAMESPACE, and omit the namespace from the path.");
+        }
       }
     }
     return (absent.isEmpty() || searchOlder(request.with(absent), location, vault)) && complete;

@@ -49,6 +49,9 @@ final class RestoreTexts {
         + row(
             "Lost",
             lost(plan, replacement),
+            target.contents().isEmpty()
+                ? ""
+                : "Leases that the snapshot doesn't have. Revoke them first, or their database and cloud users stay.",
             "Tokens and secret IDs that were revoked since the snapshot work again.")
         + row(
             "Backup",
@@ -80,7 +83,11 @@ final class RestoreTexts {
     if (plan.source() == RestorePlan.Source.TARGET) {
       return written;
     }
-    return (plan.source() == RestorePlan.Source.OTHER_NODES ? written : "All data of this cluster.")
+    String all =
+        plan.target().contents().isEmpty()
+            ? "No data, because this cluster is new."
+            : "All data of this cluster.";
+    return (plan.source() == RestorePlan.Source.OTHER_NODES ? written : all)
         + (replacement instanceof RewrittenRestore
             ? "\nThis cluster's root tokens stay valid. All its other tokens and logins end, unless the snapshot has them."
             : "\nThe snapshot's keys, tokens and autopilot settings replace this cluster's own, also its root tokens.");
@@ -120,14 +127,10 @@ final class RestoreTexts {
           ? "If the snapshot's nodes still run, stop them first. Otherwise, this cluster's standbys contact them, and then leave this cluster."
           : "";
     }
-    if (!plan.target().plugins().isKnown()) {
-      return "Engines and login methods only work if this cluster has their plugins. To check this, your token needs: "
-          + PluginCatalog.POLICY;
-    }
-    return plan.changesProduct()
-        ? "Options of roles and engines that only %s has will have no effect."
-            .formatted(plan.origin().isOpenBao() ? "OpenBao" : "Vault")
-        : "";
+    return plan.target().plugins().isKnown()
+        ? ""
+        : "Engines and login methods only work if this cluster has their plugins. To check this, your token needs: "
+            + PluginCatalog.POLICY;
   }
 
   /** Returns the snapshot's cluster. A file only shows its nodes. */

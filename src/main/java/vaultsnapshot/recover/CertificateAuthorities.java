@@ -3,6 +3,7 @@ package vaultsnapshot.recover;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +19,15 @@ import vaultsnapshot.contents.Namespace;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.text.Json;
+import vaultsnapshot.text.Printable;
 import vaultsnapshot.vault.DataApi;
 
 /** The CA certificates of a PKI engine, with their keys, and the engine's roles. */
 final class CertificateAuthorities implements Items {
   private static final Pattern ENTRIES =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
+
+  private static final String CA_MISSING = "Its CA is missing. Recover that first.";
 
   /** What an issuer may do, by the bits of its stored field {@code usage}. */
   private static final Map<Integer, String> USAGES =
@@ -86,12 +90,7 @@ final class CertificateAuthorities implements Items {
             .ifPresent(issuer -> liveIssuers.put(certificate(issuer), issuer));
       }
     }
-    hasNoDefault =
-        !live.exists()
-            || api.read(live.path() + "config/issuers")
-                .flatMap(config -> Json.text(config, "default"))
-                .filter(id -> !id.isEmpty())
-                .isEmpty();
+    hasNoDefault = !live.exists() || liveDefault().isEmpty();
   }
 
   private Map<String, JsonObject> entries(String folder) {
@@ -127,6 +126,14 @@ final class CertificateAuthorities implements Items {
               _ -> compareIssuer(entry, key),
               _ -> writeIssuer(id, entry, key)));
     }
+    Optional<JsonObject> defaultIssuer =
+        Json.text(issuersConfig(), "default").map(entries("config/issuer/")::get);
+    if (defaultIssuer.isPresent() && !hasNoDefault) {
+      JsonObject issuer = defaultIssuer.get();
+      receiver.accept(
+          new Item(
+              engine + "config/issuers", _ -> compareDefault(issuer), _ -> makeDefault(issuer)));
+    }
     // A key without a certificate waits until another CA has signed its request.
     for (Map.Entry<String, JsonObject> entry : pending.entrySet()) {
       JsonObject key = entry.getValue();
@@ -149,6 +156,35 @@ final class CertificateAuthorities implements Items {
     return true;
   }
 
+  private JsonObject issuersConfig() {
+    return entries.getOrDefault("config/issuers", new JsonObject());
+  }
+
+  private Optional<String> liveDefault() throws IOException, InterruptedException {
+    return api.read(live.path() + "config/issuers")
+        .flatMap(config -> Json.text(config, "default"))
+        .filter(id -> !id.isEmpty());
+  }
+
+  private Optional<String> liveId(JsonObject issuer) {
+    return Optional.ofNullable(liveIssuers.get(certificate(issuer)))
+        .flatMap(found -> Json.text(found, "issuer_id"));
+  }
+
+  private Difference compareDefault(JsonObject issuer) throws IOException, InterruptedException {
+    return liveId(issuer).isPresent() && liveId(issuer).equals(liveDefault())
+        ? Difference.SAME
+        : Difference.ofSettings(
+            List.of("another CA is the default now, and issues the certificates"));
+  }
+
+  private void makeDefault(JsonObject issuer) throws IOException, InterruptedException {
+    JsonObject config = issuersConfig().deepCopy();
+    config.addProperty(
+        "default", liveId(issuer).orElseThrow(() -> new ExplainedException(CA_MISSING)));
+    api.write(live.path() + "config/issuers", config);
+  }
+
   private Difference compareKey(String id, JsonObject key)
       throws IOException, InterruptedException {
     return importedKeys.contains(key) || api.list(live.path() + "keys").contains(id)
@@ -167,7 +203,7 @@ final class CertificateAuthorities implements Items {
   private void writeRole(String target, JsonObject role) throws IOException, InterruptedException {
     JsonObject body = withLiveIssuer(role);
     if (body.get("issuer_ref") instanceof JsonNull) {
-      throw new ExplainedException("Its CA is missing. Recover that first.");
+      throw new ExplainedException(CA_MISSING);
     }
     api.write(target, body);
   }
@@ -184,6 +220,15 @@ final class CertificateAuthorities implements Items {
 
   /** The same certificate without its key can't issue certificates, so the key is missing. */
   private Difference compareIssuer(JsonObject entry, Optional<JsonObject> key) {
+    if (name(entry).isPresent()
+        && liveIssuers.values().stream()
+            .anyMatch(other ->
+                Json.text(other, "issuer_name").equals(name(entry))
+                    && !certificate(other).equals(certificate(entry)))) {
+      return Difference.because(
+          "Vault has another CA with this name. Rename that one first: vault patch %s issuer_name=NEW_NAME"
+              .formatted(Printable.shellWord(live.path() + "issuer/" + name(entry).get())));
+    }
     return Optional.ofNullable(liveIssuers.get(certificate(entry)))
         .filter(issuer -> key.isEmpty() || !issuer.get("key_id").getAsString().isEmpty())
         .map(issuer -> Difference.ofSettings(EngineSettings.changes(issuerSettings(entry), issuer)))
@@ -195,26 +240,22 @@ final class CertificateAuthorities implements Items {
     String privateKey = key.flatMap(found -> Json.text(found, "private_key")).orElse("");
     JsonObject bundle = Json.of("pem_bundle", privateKey + "\n" + certificate(entry));
     JsonObject imported = api.write(live.path() + "issuers/import/bundle", bundle, bundle);
-    String id = importedIssuer(imported, certificate(entry));
+    String id = importedIssuer(imported, entry);
     String issuer = live.path() + "issuer/" + id;
     JsonObject written = api.write(issuer, issuerSettings(entry));
-    JsonObject config = entries.getOrDefault("config/issuers", new JsonObject());
-    if (hasNoDefault && Json.text(config, "default").equals(Optional.of(oldId))) {
-      JsonObject newDefault = config.deepCopy();
-      newDefault.addProperty("default", id);
-      api.write(live.path() + "config/issuers", newDefault);
-    }
     liveIssuers.put(certificate(entry), written);
+    if (hasNoDefault && Json.text(issuersConfig(), "default").equals(Optional.of(oldId))) {
+      makeDefault(entry);
+    }
     nameKey(written.get("key_id").getAsString(), key.flatMap(CertificateAuthorities::name));
   }
 
   /** Vault doesn't return the ID of an issuer that only lacked its key. */
-  private String importedIssuer(JsonObject response, String certificate) throws IOException {
+  private String importedIssuer(JsonObject response, JsonObject issuer) throws IOException {
     if (response.get("imported_issuers") instanceof JsonArray ids && !ids.isEmpty()) {
       return ids.get(0).getAsString();
     }
-    return Optional.ofNullable(liveIssuers.get(certificate))
-        .flatMap(issuer -> Json.text(issuer, "issuer_id"))
+    return liveId(issuer)
         .orElseThrow(() -> new ExplainedException("Vault didn't import the certificate."));
   }
 
@@ -292,12 +333,19 @@ final class CertificateAuthorities implements Items {
     Map<String, JsonObject> settings = new TreeMap<>();
     Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "urls", "config/urls")
         .forEach((key, path) ->
-            Optional.ofNullable(entries.get(key)).ifPresent(entry -> settings.put(path, entry)));
+            Optional.ofNullable(entries.get(key))
+                .ifPresent(entry -> settings.put(path, entry.deepCopy())));
+    // Vault stores unset addresses as empty texts, but doesn't accept those.
+    settings
+        .getOrDefault("config/cluster", Json.of())
+        .asMap()
+        .values()
+        .removeIf(new JsonPrimitive("")::equals);
     return settings;
   }
 
   @Override
   public String lostWithEngine() {
-    return "the IDs of CAs, settings for ACME and tidying, and the list of issued and revoked certificates, without which revoked ones are valid again,";
+    return "its list of revoked certificates, so these are valid again. Its issued certificates, the IDs of CAs, and settings for ACME and tidying are missing too";
   }
 }

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.text.Json;
@@ -47,6 +49,9 @@ final class ClientPause {
 
   /** The cluster's own limits, by their paths in the API. */
   private final Map<String, JsonObject> limits = new TreeMap<>();
+
+  /** Limits that Vault refuses to write, for example because their path is gone. */
+  private final Set<String> unchangeable = new HashSet<>();
 
   /** Reads the present limits, and changes nothing. */
   ClientPause(DataApi api) throws IOException, InterruptedException {
@@ -119,8 +124,20 @@ final class ClientPause {
     changed.add("rate_limit_exempt_paths", exempt);
     // These headers would tell clients to wait for the whole interval.
     changed.addProperty("enable_rate_limit_response_headers", false);
-    write(api, Map.of(CONFIG, changed));
-    write(api, lowered);
+    api.write(CONFIG, changed);
+    for (Map.Entry<String, JsonObject> limit : lowered.entrySet()) {
+      try {
+        api.write(limit.getKey(), limit.getValue());
+      } catch (VaultException refused) {
+        if (!refused.canRetry()) {
+          unchangeable.add(limit.getKey());
+        }
+        throw new ExplainedException(
+            "The pause can't lower %s: %s"
+                .formatted(Printable.line(limit.getKey()), refused.getMessage()),
+            refused);
+      }
+    }
   }
 
   private Map<String, JsonObject> lowered() {
@@ -144,15 +161,13 @@ final class ClientPause {
     if (addsLimit()) {
       api.delete(ADDED);
     }
-    write(api, limits);
-    write(api, Map.of(CONFIG, config));
-  }
-
-  private static void write(DataApi api, Map<String, JsonObject> settings)
-      throws VaultException, InterruptedException {
-    for (Map.Entry<String, JsonObject> setting : settings.entrySet()) {
-      api.write(setting.getKey(), setting.getValue());
+    for (Map.Entry<String, JsonObject> limit : limits.entrySet()) {
+      // Standbys of OpenBao need the write even if the restore has brought the old limit back.
+      if (!unchangeable.contains(limit.getKey())) {
+        api.write(limit.getKey(), limit.getValue());
+      }
     }
+    api.write(CONFIG, config);
   }
 
   /** Returns commands that do the same as {@link #end}, for {@code vault} or {@code bao}. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.contents.Mount;
+import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.tasks.Step;
 import vaultsnapshot.text.Json;
 import vaultsnapshot.vault.DataApi;
@@ -22,7 +23,7 @@ record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others)
    *
    * @param names the settings that differ
    */
-  private record Change(List<String> names, Step write) {}
+  private record Change(String path, List<String> names, Step write) {}
 
   /** Names the settings that Vault has with another value. It lacks those of other versions. */
   static List<String> changes(JsonObject wanted, JsonObject live) {
@@ -42,8 +43,17 @@ record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others)
   }
 
   private void write(String target) throws IOException, InterruptedException {
+    List<String> refused = new ArrayList<>();
     for (Change change : changesAt(target)) {
-      change.write().run();
+      try {
+        change.write().run();
+      } catch (ExplainedException failure) {
+        refused.add(change.path() + ": " + failure.getMessage());
+      }
+    }
+    if (!refused.isEmpty()) {
+      throw new ExplainedException(
+          String.join("\n", refused) + "\nTo write the settings again, add --overwrite.");
     }
   }
 
@@ -61,7 +71,7 @@ record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others)
   }
 
   private Change change(String path, JsonObject wanted, JsonObject live) {
-    return new Change(changes(wanted, live), () -> api.write(path, wanted));
+    return new Change(path, changes(wanted, live), () -> api.write(path, wanted));
   }
 
   /** Leaves out the cluster's data. */

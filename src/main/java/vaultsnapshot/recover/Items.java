@@ -3,7 +3,6 @@ package vaultsnapshot.recover;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.contents.KvSecrets;
@@ -25,13 +24,12 @@ interface Items {
   }
 
   /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
-  static @Nullable Reader readerFor(
-      DataApi api, Namespace snapshot, Mount engine, Optional<Long> version) {
+  static @Nullable Reader readerFor(RecoveryRequest request, Namespace snapshot, Mount engine) {
+    DataApi api = request.api();
     KvSecrets secrets = snapshot.kvSecrets();
     return switch (engine.type()) {
       case "kv", "generic" ->
-          (selection, live) ->
-              KvItems.of(api, secrets, selection, version, secrets.engineSettings(engine), live);
+          (selection, live) -> KvItems.of(request, secrets, selection, engine, live);
       case "transit" ->
           (_, _) -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
       case "pki" -> (_, live) -> new CertificateAuthorities(api, snapshot, engine, live);

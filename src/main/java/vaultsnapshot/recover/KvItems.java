@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import vaultsnapshot.contents.Content;
 import vaultsnapshot.contents.KvSecret;
 import vaultsnapshot.contents.KvSecrets;
+import vaultsnapshot.contents.Mount;
 import vaultsnapshot.errors.ExplainedException;
 import vaultsnapshot.tasks.Receiver;
 import vaultsnapshot.text.Printable;
@@ -21,7 +22,7 @@ import vaultsnapshot.vault.DataApi;
  * @param version a version of a single secret, instead of the newest
  * @param engineSettings the settings of the snapshot's engine
  * @param engine the live engine that gets them
- * @param engineConfig the settings of the live engine, as far as the token may read them
+ * @param engineConfig the settings that the live engine has when it gets them
  * @param deleted is filled when a folder is read
  */
 record KvItems(
@@ -35,11 +36,10 @@ record KvItems(
     Set<String> deleted)
     implements Items {
   static KvItems of(
-      DataApi api,
+      RecoveryRequest request,
       KvSecrets secrets,
       Selection selection,
-      Optional<Long> version,
-      JsonObject engineSettings,
+      Mount source,
       LiveEngine engine)
       throws IOException, InterruptedException {
     String name = selection.target().substring(engine.path().length());
@@ -50,9 +50,23 @@ record KvItems(
           "--to contains a part of the API's path. Type %s."
               .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
     }
-    JsonObject config = engine.exists() ? engine.readConfig(api) : engineSettings;
+    JsonObject engineSettings = secrets.engineSettings(source);
+    // The engine's settings are written before its secrets.
+    boolean getsOldSettings =
+        !engine.exists()
+            || (request.overwrite()
+                && selection.path().equals(source.path())
+                && !engineSettings.isEmpty());
+    JsonObject config = getsOldSettings ? engineSettings : engine.readConfig(request.api());
     return new KvItems(
-        api, secrets, selection.path(), version, engineSettings, engine, config, new TreeSet<>());
+        request.api(),
+        secrets,
+        selection.path(),
+        request.version(),
+        engineSettings,
+        engine,
+        config,
+        new TreeSet<>());
   }
 
   @Override
@@ -84,7 +98,7 @@ record KvItems(
 
   @Override
   public String lostWithEngine() {
-    return engine.isVersioned() ? "the older versions, and secrets without a current one," : "";
+    return engine.isVersioned() ? "the older versions, and secrets without a current one" : "";
   }
 
   /** Leaves out the cluster's data. */

@@ -17,9 +17,9 @@ import vaultsnapshot.vault.http.VaultException;
  * @param path with a slash at its end
  * @param type such as {@code KV v2} or {@code pki}
  * @param settings its description and those settings that are set
- * @param exists whether it needn't be enabled again first
+ * @param uuid changes when it is enabled again; absent if that must be done first
  */
-record LiveEngine(String path, String type, JsonObject settings, boolean exists) {
+record LiveEngine(String path, String type, JsonObject settings, Optional<String> uuid) {
   /**
    * Finds the engine that has {@code path}. Vault gives the same answer if there is none and if the
    * token may not use it.
@@ -41,17 +41,23 @@ record LiveEngine(String path, String type, JsonObject settings, boolean exists)
   private static LiveEngine of(JsonObject found) {
     JsonObject settings = Json.object(found, "config").orElseGet(JsonObject::new);
     settings.add("description", found.get("description"));
-    return new LiveEngine(found.get("path").getAsString(), KvMount.engine(found), settings, true);
+    return new LiveEngine(
+        found.get("path").getAsString(),
+        KvMount.engine(found),
+        settings,
+        Optional.of(Json.text(found, "uuid").orElse("")));
   }
 
   /** Returns an engine that every cluster has, also if the token may use only a part of it. */
   static LiveEngine builtIn(Mount engine) {
-    return new LiveEngine(engine.path(), engine.type(), new JsonObject(), true);
+    return new LiveEngine(
+        engine.path(), engine.type(), new JsonObject(), Optional.of(engine.uuid()));
   }
 
   /** Returns the engine as it will be after it is enabled again at {@code path}. */
   static LiveEngine missing(Mount engine, String path) {
-    return new LiveEngine(path, KvMount.engine(engine.description()), engine.settings(), false);
+    return new LiveEngine(
+        path, KvMount.engine(engine.description()), engine.settings(), Optional.empty());
   }
 
   /**
@@ -69,6 +75,10 @@ record LiveEngine(String path, String type, JsonObject settings, boolean exists)
     return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
   }
 
+  boolean exists() {
+    return uuid.isPresent();
+  }
+
   boolean isVersioned() {
     return type.equals(KvMount.V2);
   }
@@ -81,7 +91,7 @@ record LiveEngine(String path, String type, JsonObject settings, boolean exists)
   void requireType(String expected, String data) throws ExplainedException {
     if (!type.equals(expected) && !(isVersioned() && expected.equals(KvMount.V1))) {
       throw new ExplainedException(
-          "%s was in %s, but %s is %s now. Nothing was changed. With --to, choose an engine of the same type."
+          "%s was in %s, but %s is %s now. Nothing was changed. Disable this engine, or choose one of the same type with --to."
               .formatted(data, expected, path, type));
     }
   }

@@ -74,6 +74,10 @@ final class LiveSecret {
       return Difference.because(advice.get().text());
     }
     newVersionsEnd(wanted).ifPresent(changes::add);
+    long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
+    if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
+      changes.add("version %d comes back as version 1".formatted(number));
+    }
     if (value.isEmpty()) {
       return new Difference(State.MISSING, 0, changes);
     }

@@ -18,9 +18,8 @@ import vaultsnapshot.vault.Polling;
  * A secrets engine of a snapshot that the live cluster no longer has.
  *
  * @param path where to enable it again, with a slash at its end
- * @param lost what can't be recovered of it, or an empty text
  */
-record MissingEngine(DataApi api, Mount engine, String path, String lost) {
+record MissingEngine(DataApi api, Mount engine, String path) {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
   /** Returns the command that enables it. */

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.contents.MissingFromSnapshotException;
@@ -44,6 +45,7 @@ public final class Recovery {
 
   private final List<Source> sources = new ArrayList<>();
   private final Map<String, MissingEngine> missingEngines = new LinkedHashMap<>();
+  private final Map<String, String> losses = new LinkedHashMap<>();
   private final Map<String, Difference> chosen = new ConcurrentSkipListMap<>();
   private final Map<String, Difference> kept = new ConcurrentSkipListMap<>();
   private final Map<String, Difference> expiring = new ConcurrentSkipListMap<>();
@@ -79,6 +81,11 @@ public final class Recovery {
   /** Enables an engine again before anything is written. */
   void addEngine(MissingEngine engine) {
     missingEngines.put(engine.path(), engine);
+  }
+
+  /** Notes what the API can't bring back of an engine that was disabled. */
+  void addLoss(String engine, String lost) {
+    losses.put(engine, lost);
   }
 
   /**
@@ -231,8 +238,7 @@ public final class Recovery {
     text.append(describeLosses()).append(describeDeleted());
     append(text, "Missing in Vault", chosen, true);
     append(text, "Different, and will be replaced", chosen, false);
-    append(text, "Different. To replace them, add --overwrite", kept, false);
-    append(text, "The same, but only for now", expiring, false);
+    appendUnchanged(text);
     text.append("The same: ").append(same);
     if (size() == 0) {
       text.append("\nNothing was changed.");
@@ -243,13 +249,19 @@ public final class Recovery {
     return text.toString();
   }
 
+  private void appendUnchanged(StringBuilder text) {
+    append(text, "Different. To replace them, add --overwrite", kept, false);
+    append(text, "The same, but only for now", expiring, false);
+  }
+
   /** Names what nothing can bring back through Vault's API. */
   private String describeLosses() {
-    return missingEngines.values().stream()
-        .filter(engine -> !engine.lost().isEmpty())
+    return losses.entrySet().stream()
+        .filter(
+            engine -> chosen.keySet().stream().anyMatch(path -> path.startsWith(engine.getKey())))
         .map(engine ->
-            "Of %s, %s can only be recovered with --whole.\n"
-                .formatted(Printable.line(engine.path()), engine.lost()))
+            "%s comes back without %s. Only --whole brings back all of it, and needs a disabled or empty engine.\n"
+                .formatted(Printable.line(engine.getKey()), engine.getValue()))
         .collect(Collectors.joining());
   }
 
@@ -334,9 +346,12 @@ public final class Recovery {
           .filter(path -> !recovered.contains(path))
           .forEach(path -> unrecovered.add(path, outage.getMessage()));
     }
-    return "Recovered %s.\n%s"
-        .formatted(describeResult(), describeLosses() + describeDeleted())
-        .strip();
+    StringBuilder text = new StringBuilder("Recovered %s.\n".formatted(describeResult()));
+    appendUnchanged(text.append(describeLosses()).append(describeDeleted()));
+    if (sources.stream().anyMatch(source -> source.selection().isFolder())) {
+      text.append("For what was lost before this snapshot, choose an earlier one with --snapshot.");
+    }
+    return text.toString().strip();
   }
 
   /**
@@ -358,17 +373,16 @@ public final class Recovery {
   private void write(Item item, String path, Difference confirmed)
       throws IOException, InterruptedException {
     try {
-      if (!isInMissingEngine(path) && !item.comparison().compare(path).equals(confirmed)) {
+      Difference now = isInMissingEngine(path) ? confirmed : item.comparison().compare(path);
+      // An earlier item can have put it right.
+      if (!now.equals(confirmed) && now.state() != State.SAME) {
         unrecovered.add(path, "It has changed since you started. Run the command again.");
         return;
       }
-      item.write().accept(path);
-      Difference left =
-          Polling.until(STANDBY_DELAY, () -> item.comparison().compare(path).state() == State.SAME)
-              ? Difference.SAME
-              : item.comparison().compare(path);
+      Difference left = now.state() == State.SAME ? now : writeAndCompare(item, path);
       if (left.state() == State.SAME) {
         recovered.add(path);
+        left.remarks().forEach(_ -> expiring.put(path, left));
       } else {
         unrecovered.add(
             path,
@@ -380,5 +394,20 @@ public final class Recovery {
     } catch (ExplainedException failure) {
       fail(path, failure);
     }
+  }
+
+  private static Difference writeAndCompare(Item item, String path)
+      throws IOException, InterruptedException {
+    item.write().accept(path);
+    AtomicReference<Difference> last = new AtomicReference<>(Difference.MISSING);
+    boolean same =
+        Polling.until(
+            STANDBY_DELAY,
+            () -> {
+              last.set(item.comparison().compare(path));
+              return last.get().state() == State.SAME;
+            });
+    // This also reports the errors that the polling ignores.
+    return same ? last.get() : item.comparison().compare(path);
   }
 }

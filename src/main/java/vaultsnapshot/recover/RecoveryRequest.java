@@ -88,7 +88,7 @@ public record RecoveryRequest(
                 new MissingFromSnapshotException(
                     "%s isn't in this snapshot. Its engines and login methods are: %s"
                         .formatted(typed.path(), String.join(", ", snapshot.enginePaths()))));
-    Items.Reader reader = Items.readerFor(api, snapshot, engine, version);
+    Items.Reader reader = Items.readerFor(this, snapshot, engine);
     if (whole || reader == null) {
       requireWholeMount(snapshot, engine, typed);
       recovery.addWholeMount(engine);
@@ -104,7 +104,12 @@ public record RecoveryRequest(
     Items items = reader.read(selection, live);
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
-      recovery.addEngine(new MissingEngine(api, engine, live.path(), items.lostWithEngine()));
+      recovery.addEngine(new MissingEngine(api, engine, live.path()));
+    }
+    boolean isReplaced =
+        live.path().equals(engine.path()) && !live.uuid().equals(Optional.of(engine.uuid()));
+    if ((isReplaced || !live.exists()) && !items.lostWithEngine().isEmpty()) {
+      recovery.addLoss(live.path(), items.lostWithEngine());
     }
     List<Item> settings =
         isEngine || !live.exists()
@@ -141,7 +146,7 @@ public record RecoveryRequest(
         || version.isPresent()
         || excluded.stream().anyMatch(part -> part.asFolder().path().startsWith(path))) {
       throw new ExplainedException(
-          "%s. To look at a part of it, run 'vault-snapshot open'. If it is gone, bring all of it back to its old path: vault-snapshot recover --whole %s"
+          "%s. Its parts can't be recovered singly. To look them up, run 'vault-snapshot open'. If all of it was disabled, bring it back to its old path: vault-snapshot recover --whole %s"
               .formatted(subject, Printable.shellWord(path)));
     }
     // Backups go on after the mistake, so an older snapshot has the data.

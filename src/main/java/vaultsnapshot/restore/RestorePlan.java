@@ -87,7 +87,7 @@ public record RestorePlan(
     }
     if (newCluster && changesProduct() && !target.openBao()) {
       throw target.notNew(
-          "runs Vault, which would start without OpenBao's engines. Use --move instead of --new-cluster, so that the command converts the data");
+          "runs Vault, which would start without OpenBao's engines. Leave out --new-cluster and use --move, so that the command converts the data");
     }
     if (!newCluster && changesProduct() && !target.plugins().isKnown()) {
       throw new ExplainedException(

@@ -46,9 +46,9 @@ final class EverythingArrivesIT {
   private static final Map<Product, String> ONLY_IN =
       Map.of(
           VAULT,
-              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/special",
+              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/special|sys/locked-users",
           OPENBAO,
-              "team/.*|.*/(special|ending)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file");
+              "team/.*|.*/(special|ending)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file|sys/locked-users");
 
   private static final String NOT_IN_COPY =
       "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(child|orphan|periodic))|sys/audit/file";
@@ -77,8 +77,18 @@ final class EverythingArrivesIT {
         }
         Path snapshot = cluster.admin().snapshot(folder.resolve(product + ".snap"));
         ORIGINALS.put(product, new Original(data, snapshot.toString(), keys(cluster)));
+        checkComparison(data, cluster.admin());
       }
     }
+  }
+
+  /** The comparison must find a change, and nothing else. */
+  private static void checkComparison(Everything data, BaoApi admin) {
+    admin.delete("auth/userpass/users/ann");
+    assertThat(data.differences(admin))
+        .isNotEmpty()
+        .allMatch(difference -> difference.isNamedIn("Left out: auth/userpass/users/ann."))
+        .noneMatch(difference -> difference.isNamedIn("auth/userpass/users/an, auth/user"));
   }
 
   @AfterAll
@@ -123,6 +133,9 @@ final class EverythingArrivesIT {
       String moved = restore(from, target, target.keys().rootToken(), "--move");
       assertDifferences(from, to, admin, moved, "");
       assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(bothOpenBao ? 200 : 404);
+      assertThat(admin.statusOf("sys/quotas/rate-limit/special")).hasValue(bothOpenBao ? 200 : 404);
+      assertThat(moved.contains("users yourself: team/child/database/creds/app/"))
+          .isEqualTo(from == OPENBAO && to == VAULT);
       assertThat(List.of(copied, moved))
           .allMatch(text -> text.contains("sealed/") == (from == OPENBAO));
 
@@ -204,7 +217,7 @@ final class EverythingArrivesIT {
       assertThat(root.run("restore", ORIGINALS.get(VAULT).snapshot(), "--new-cluster").out())
           .contains("Data now  nothing");
       assertThat(root.run("restore", snapshot, "--new-cluster").err())
-          .contains("Use --move instead");
+          .contains("Leave out --new-cluster and use --move");
 
       new BaoSetup(target.admin())
           .policy("restore", "path \"sys/storage/*\" { capabilities = [\"read\", \"update\"] }");

@@ -2,6 +2,7 @@ package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -175,6 +176,52 @@ final class RecoverEnginesIT {
   }
 
   @Test
+  void engineSettingThatDeletesSecretsIsUndoneInOneRun() {
+    RecoverIT.mount(api, "shortlived", "2");
+    api.post("shortlived/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("shortlived");
+    api.post("shortlived/config", json("{'delete_version_after': '1h'}"));
+    api.delete("shortlived/metadata/app");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "shortlived/", file, "yes");
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Recovered", "add --overwrite: 1", "shortlived/app: Vault will delete");
+
+    assertThat(recover(cli, "shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(api.get("shortlived/data/app").data().toString()).contains("\"deletion_time\":\"\"");
+  }
+
+  /** Terraform has enabled the engine again, with a new CA of the same name. */
+  @Test
+  void oldCaReplacesANewOneAsTheDefault() {
+    JsonObject root = json("{'common_name': 'CA', 'issuer_name': 'root', 'key_type': 'ec'}");
+    api.post("sys/mounts/again", json("{'type': 'pki'}"));
+    JsonElement original = api.post("again/root/generate/internal", root).data().get("certificate");
+    api.post("again/config/cluster", json("{'path': 'https://vault.example.com/v1/again'}"));
+    String file = snapshot("again");
+    api.delete("sys/mounts/again");
+    api.post("sys/mounts/again", json("{'type': 'pki'}"));
+    api.post("again/root/generate/internal", root);
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "again/", file, "yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("vault patch again/issuer/root issuer_name=NEW_NAME");
+    assertThat(api.list("again/issuers")).hasSize(1);
+
+    api.post("again/issuer/root", json("{'issuer_name': 'new'}"));
+    assertThat(recover(cli, "again/", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Recovered", "are valid again", "again/config/issuers: another CA is the default");
+
+    assertThat(recover(cli, "again/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(api.get("again/cert/ca").data().get("certificate")).isEqualTo(original);
+    assertThat(api.get("again/config/cluster").data().toString()).contains("vault.example.com");
+  }
+
+  @Test
   void excludedPathMustExist() {
     RecoverIT.mount(api, "except", "1");
     List.of("a", "team/b").forEach(name -> api.post("except/" + name, json("{'value': 'old'}")));
@@ -225,7 +272,8 @@ final class RecoverEnginesIT {
 
     assertThat(cli.err()).contains("All 1 secrets in absent/app/ were deleted before the snapshot");
     assertThat(api.get("sys/mounts").data().keySet()).contains("wanted/").doesNotContain("absent/");
-    assertThat(cli.out()).contains("Recovered 2 entries.\nOf wanted/, the older versions");
+    assertThat(cli.out())
+        .contains("Recovered 2 entries.\nwanted/ comes back without the older versions");
   }
 
   @Test
@@ -292,7 +340,7 @@ final class RecoverEnginesIT {
     assertThat(cli.out())
         .as(cli.err())
         .contains("vault secrets enable -path=pki -max-lease-ttl=315360000s pki")
-        .contains("  pki/issuer/new\n  pki/issuer/old\n", "list of issued and revoked");
+        .contains("  pki/issuer/new\n  pki/issuer/old\n", "list of revoked certificates");
 
     api.post(
         "pki/roles/apps", json("{'allow_any_name': true, 'key_type': 'ec', 'max_ttl': '8760h'}"));

@@ -28,7 +28,7 @@ public final class Everything {
     LoginMethods.create(data);
     Identities.create(data);
     SystemSettings.create(data);
-    ProductFeatures.create(data);
+    ProductFeatures.create(data, database);
     OddEntries.create(data);
     if (!data.isVault()) {
       admin.post("sys/namespaces/team");
@@ -37,6 +37,7 @@ public final class Everything {
       SecretsEngines.create(child, database);
       LoginMethods.create(child);
       Identities.create(child);
+      data.write("sys/quotas/rate-limit/special", "{'path':'team/','rate':1000000}");
     }
     return new Everything(data.checks());
   }

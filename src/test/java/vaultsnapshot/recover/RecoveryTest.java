@@ -42,7 +42,9 @@ final class RecoveryTest {
               kv/a/2: change the value
             The same: 1\
             """);
-    assertThat(recovery.write(progress::add)).isEqualTo("Recovered kv/a/3.");
+    assertThat(recovery.write(progress::add))
+        .containsSubsequence(
+            "Recovered kv/a/3.\n", "add --overwrite: 1\n  kv/a/2", "an earlier one");
     assertThat(live).isEqualTo(Map.of("kv/a/1", "old", "kv/a/2", "new", "kv/a/3", "old"));
     assertThat(recovery.unrecovered().isEmpty()).isTrue();
   }
@@ -53,7 +55,7 @@ final class RecoveryTest {
     IntStream.range(0, 300).forEach(i -> live.put("kv/" + i, "new"));
     Recovery recovery = recover("kv/", true);
     assertThat(recovery.describe().lines().filter(line -> line.startsWith("  kv/"))).hasSize(300);
-    assertThat(recovery.write(progress::add)).isEqualTo("Recovered 300 entries.");
+    assertThat(recovery.write(progress::add)).startsWith("Recovered 300 entries.");
     assertThat(progress).contains(300);
   }
 
@@ -105,7 +107,7 @@ final class RecoveryTest {
       snapshot.put("kv/" + name, name);
     }
     Recovery recovery = recover("kv/", false);
-    assertThat(recovery.write(progress::add)).isEqualTo("Recovered 1 of 4 entries.");
+    assertThat(recovery.write(progress::add)).startsWith("Recovered 1 of 4 entries.");
     assertThat(live).containsOnlyKeys("kv/fine");
     assertThat(recovery.unrecovered().describe())
         .isEqualTo(
@@ -145,7 +147,7 @@ final class RecoveryTest {
             },
             _ -> {});
     recovery.add(select("kv/"), List.of(), items());
-    assertThat(recovery.write(progress::add)).isEqualTo("Recovered 0 of 1000 entries.");
+    assertThat(recovery.write(progress::add)).startsWith("Recovered 0 of 1000 entries.");
     assertThat(recovery.unrecovered().describe()).contains("Not recovered: 1000");
     assertThat(progress).hasSizeLessThan(100);
   }

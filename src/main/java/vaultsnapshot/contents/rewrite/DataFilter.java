@@ -28,7 +28,8 @@ record DataFilter(
     Purpose purpose,
     Predicate<String> hasPlugin,
     ChangedEntries changes,
-    RewriteReport report) {
+    RewriteReport report,
+    Dependents dependents) {
   private static final Pattern MOUNT_FOLDER =
       Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
 
@@ -60,6 +61,7 @@ record DataFilter(
       String path = namespace.getKey();
       if (!server.openBao()) {
         report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
+        dependents.addLeftOut(path);
       } else if (!Namespace.hasOwnKeys(snapshot, namespace.getValue())) {
         keptFolders.add(namespace.getValue());
         kept.putAll(filterMounts(path, namespace.getValue(), false, true));
@@ -68,6 +70,7 @@ record DataFilter(
       } else {
         // Their leases and static roles can't be found without these keys.
         report.addLeftOut("Namespaces with their own unseal keys", path);
+        dependents.addLeftOut(path);
       }
     }
     if (server.openBao() && purpose == Purpose.MOVE) {
@@ -108,6 +111,7 @@ record DataFilter(
         continue;
       }
       changes.remove(folder + mount.folder());
+      dependents.addLeftOut(namespace + mount.path());
       changes.remove(folder + "sys/" + LEASES + mount.path());
       if (mount.hasUserData()) {
         report.addLeftOut(
@@ -144,9 +148,14 @@ record DataFilter(
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
         String key = reader.key();
+        dependents.filterRateLimit(reader);
+        if (purpose == Purpose.MOVE) {
+          dependents.nameLease(key);
+        }
         Matcher folder = MOUNT_FOLDER.matcher(key);
         KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
         if (owner == null) {
+          conversion.ifPresent(products -> products.convertOther(key));
           continue;
         }
         MountEntry entry =

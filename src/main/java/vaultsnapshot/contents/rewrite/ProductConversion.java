@@ -17,6 +17,9 @@ final class ProductConversion {
   private static final List<String> OF_ONE_PRODUCT =
       List.of("core/root-key", "core/master", "core/versions/");
 
+  private static final String LOCKED_USERS = "core/login/";
+  private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
+
   /** A server refuses all requests of a token if it doesn't know a word in one of its policies. */
   private static final Pattern VAULTS_POLICY_WORDS =
       policyWords("subscribe|recover", "subscribe_event_types");
@@ -42,6 +45,10 @@ final class ProductConversion {
     this.changes = changes;
     this.report = report;
     OF_ONE_PRODUCT.forEach(changes::remove);
+    report.addTask(
+        "Check for more options that only %s has, because they have no effect here"
+            .formatted(target.openBao() ? "Vault" : "OpenBao"),
+        "all roles and engines");
   }
 
   private static Pattern policyWords(String capabilities, String settings) {
@@ -54,7 +61,7 @@ final class ProductConversion {
     if (entry.is("transit", "policy/")) {
       convertTransitKey(entry);
     } else if (entry.is("system", "policy/")) {
-      checkPolicy(entry);
+      convertPolicy(entry);
     } else if (entry.is("ssh", "") && !target.openBao()) {
       convertSsh(entry);
     } else if (entry.is("pki", "cel/")
@@ -63,6 +70,17 @@ final class ProductConversion {
         || entry.is("system", "workflows/")
         || entry.is("system", "external-keys/")) {
       leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
+    } else if (!changes.isRemoved(entry.key())) {
+      new RoleConversion(target, changes, report).convert(entry);
+    }
+  }
+
+  /** Takes an entry that belongs to no mount. */
+  void convertOther(String key) {
+    if (key.startsWith(LOCKED_USERS)) {
+      changes.remove(LOCKED_USERS);
+      report.addLeftOut(
+          "Locks after wrong passwords, which the products store differently", "sys/locked-users");
     }
   }
 
@@ -84,7 +102,7 @@ final class ProductConversion {
     }
   }
 
-  private void checkPolicy(MountEntry entry) throws IOException {
+  private void convertPolicy(MountEntry entry) throws IOException {
     JsonObject policy = entry.json().read();
     String path = entry.pathIn("policies/acl/");
     String rules = STRING_OR_COMMENT.matcher(Json.text(policy, "Raw").orElse("")).replaceAll("$1");
@@ -95,6 +113,18 @@ final class ProductConversion {
           "Write these policies again without '%s', or %s refuses their tokens. To read them, use 'open' with the old product"
               .formatted(unknown.group().replaceAll("\\W", ""), target),
           path);
+    }
+    // Vault always fills a template with a value that has a slash. OpenBao needs a setting for it.
+    if (Json.flag(policy, "Templated").orElse(false)
+        && !Json.flag(policy, ALLOWS_SLASHES).orElse(false)) {
+      if (target.openBao()) {
+        policy.addProperty(ALLOWS_SLASHES, true);
+        changes.put(entry.key(), policy);
+      } else {
+        report.addTask(
+            "Vault allows slashes in the values of templates, so check what these policies allow",
+            path);
+      }
     }
     // Go stores the year 1 if there is no time.
     if (!target.openBao() && !Json.text(policy, "Expiration").orElse("0001").startsWith("0001")) {

@@ -74,7 +74,8 @@ public final class SnapshotRewriter {
     }
     RootTokens.copy(target, snapshot, changes);
     AuditDevices.filter(snapshot, target, purpose, changes, report);
-    new DataFilter(snapshot, purpose, hasPlugin, changes, report).applyFor(target);
+    Dependents dependents = new Dependents(snapshot, changes, report);
+    new DataFilter(snapshot, purpose, hasPlugin, changes, report, dependents).applyFor(target);
   }
 
   private void keepSeal() throws IOException {

@@ -35,7 +35,11 @@ final class ProductConversionTest {
         "sys/",
         "policy/faked",
         "{'Raw':'path \"scan\" { /* expiration = 1 */ } // [\"scan\"]'}");
-    assertThat(report.tasks()).singleElement().asString().endsWith(": sys/policies/acl/hidden");
+    assertThat(report.tasks())
+        .filteredOn(task -> task.contains("sys/policies/"))
+        .singleElement()
+        .asString()
+        .endsWith(": sys/policies/acl/hidden");
   }
 
   @Test
