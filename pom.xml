@@ -50,6 +50,7 @@
     <excludedGroups>docker</excludedGroups>
     <!-- Runs of the integration tests that happen at the same time need different names for their files. -->
     <it.run>failsafe</it.run>
+    <linter.option>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</linter.option>
 
     <!-- Lambda's java25 runtime uses these flags. The integration tests run the function with them. -->
     <lambda.jvm.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</lambda.jvm.flags>
@@ -378,6 +379,7 @@
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             <arg>-J--enable-native-access=ALL-UNNAMED</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseParallelGC</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -397,7 +399,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>${linter.option}</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -418,6 +420,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC</argLine>
           <properties>
             <!-- Unit tests mostly wait for timeouts and retries, so running them in parallel saves time. -->
             <configurationParameters>
@@ -487,7 +490,7 @@
   </build>
 
   <profiles>
-    <!-- `sam build` runs `mvn clean install` in a copy without files named .aws-sam. That build skips the tests. -->
+    <!-- `sam build` runs `mvn clean install` in a copy without files named .aws-sam. That build skips the tests and linters. -->
     <profile>
       <id>sam-build</id>
       <activation>
@@ -498,6 +501,7 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
+        <linter.option>-proc:none</linter.option>
       </properties>
     </profile>
     <!-- The formatter runs only on JDK 21 or newer. -->

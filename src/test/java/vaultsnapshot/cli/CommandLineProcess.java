@@ -1,9 +1,14 @@
 package vaultsnapshot.cli;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,19 +17,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import vaultsnapshot.local.BaoApi;
 import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.LocalAws;
 import vaultsnapshot.local.LocalCa;
 import vaultsnapshot.local.Waiting;
 import vaultsnapshot.local.WorkFolder;
+import vaultsnapshot.text.Printable;
 
 /** Runs the packaged command line in its own process. */
 public final class CommandLineProcess {
   /** Ends a run that hangs. Normal runs take a few seconds. */
   private static final long TIMEOUT_MINUTES = 5;
-
-  private static Path classCache;
 
   private final Path folder;
   private final Map<String, String> environment;
@@ -58,32 +63,55 @@ public final class CommandLineProcess {
   }
 
   Running start(String... arguments) {
-    return startWith("-XX:SharedArchiveFile=" + classCache(), arguments);
+    return startWith("-XX:AOTCache=" + startUpCache(), arguments);
   }
 
-  /** Like the cache in a release, this saves a third of each start. */
-  private static synchronized Path classCache() {
-    if (classCache == null) {
-      WorkFolder cache = WorkFolder.temporary("classes");
-      classCache = cache.resolve("classes.jsa");
-      new CommandLineProcess(cache.path(), Map.of("SNAPSHOT_BUCKET", "missing"))
-          .startWith("-XX:ArchiveClassesAtExit=" + classCache, "list")
-          .await();
+  /** Returns a shell's command that starts the jar and trusts this LocalStack. */
+  public static String inShell(LocalAws aws) {
+    return java("-XX:AOTCache=" + startUpCache(), aws).stream()
+        .map(Printable::shellWord)
+        .collect(Collectors.joining(" "));
+  }
+
+  /** The tests start the command hundreds of times. All test processes share one cache. */
+  private static synchronized Path startUpCache() {
+    Path jar = InstalledTools.commandLineJar();
+    Path cache = jar.resolveSibling("cli.aot");
+    try (FileChannel file = FileChannel.open(jar.resolveSibling("cli.aot.lock"), CREATE, WRITE);
+        FileLock _ = file.lock()) {
+      if (cache.toFile().lastModified() < jar.toFile().lastModified()) {
+        try (WorkFolder work = WorkFolder.temporary("cache")) {
+          new CommandLineProcess(work.path(), Map.of("SNAPSHOT_BUCKET", "missing"))
+              .startWith("-XX:AOTCacheOutput=" + cache, "list")
+              .await();
+        }
+      }
+      return cache;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
-    return classCache;
+  }
+
+  private static List<String> java(String cacheOption, LocalAws aws) {
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        // Runs are so short that compiling costs more than it saves.
+        "-XX:TieredStopAtLevel=1",
+        "-XX:CompileThresholdScaling=10",
+        "-XX:+UseSerialGC",
+        "-Xlog:disable",
+        cacheOption,
+        "-Djavax.net.ssl.trustStore=" + aws.trustStore(),
+        "-Djavax.net.ssl.trustStorePassword=" + LocalCa.TRUST_STORE_PASSWORD,
+        "-jar",
+        InstalledTools.commandLineJar().toString());
   }
 
   private Running startWith(String cacheOption, String... arguments) {
     LocalAws aws = LocalAws.shared();
-    List<String> command = new ArrayList<>();
     // A shell ignores SIGINT for background jobs, and the JVM would inherit that.
-    command.addAll(List.of("env", "--default-signal=INT"));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xlog:disable", cacheOption));
-    command.add("-Djavax.net.ssl.trustStore=" + aws.trustStore());
-    command.add("-Djavax.net.ssl.trustStorePassword=" + LocalCa.TRUST_STORE_PASSWORD);
-    command.addAll(List.of("-jar", InstalledTools.commandLineJar().toString()));
+    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    command.addAll(java(cacheOption, aws));
     command.addAll(List.of(arguments));
     Path out = folder.resolve("out");
     Path err = folder.resolve("err");

@@ -19,12 +19,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.local.BaoApi;
 import vaultsnapshot.local.BaoSetup;
 import vaultsnapshot.local.InstalledTools;
 import vaultsnapshot.local.KvStore;
 import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCa;
 import vaultsnapshot.local.LocalCluster;
 import vaultsnapshot.local.LocalNode;
 import vaultsnapshot.local.Product;
@@ -83,9 +83,7 @@ public final class Drill implements AutoCloseable {
     program("vault", "exec '%s' \"$@\"".formatted(Product.chosen().program()));
     program("aws", "exec '%s' -m awscli \"$@\"".formatted(InstalledTools.localstackPython()));
     program("sleep", "exec /bin/sleep 1");
-    program(
-        "vault-snapshot",
-        "exec java %s -jar '%s' \"$@\"".formatted(trust(), InstalledTools.commandLineJar()));
+    program("vault-snapshot", "exec %s \"$@\"".formatted(CommandLineProcess.inShell(aws)));
     program("ssh", hosts.ssh());
     program(
         "address",
@@ -346,18 +344,12 @@ public final class Drill implements AutoCloseable {
 
   private Map<String, String> environment() {
     Map<String, String> variables = new HashMap<>(aws.environment());
-    String java = Path.of(System.getProperty("java.home"), "bin").toString();
     variables.put("HOME", home.path().toString());
     variables.put("BASH_ENV", home.resolve(".bashrc").toString());
-    variables.put("PATH", home.resolve("bin") + ":" + java + ":" + System.getenv("PATH"));
+    variables.put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
     variables.put("AWS_CA_BUNDLE", aws.caFile().toString());
     variables.put("TERM", "dumb");
     return variables;
-  }
-
-  private String trust() {
-    return "-XX:TieredStopAtLevel=1 -Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
-        .formatted(aws.trustStore(), LocalCa.TRUST_STORE_PASSWORD);
   }
 
   private void program(String name, String text) throws IOException {

@@ -76,7 +76,11 @@ final class SecretsEngines {
 
   private void transit() {
     mount("transit", "transit");
-    ENCRYPTING_TYPES.forEach(this::encryptingKey);
+    // RSA keys take seconds each, so only the root namespace gets them.
+    boolean withRsa = data.namespace().isEmpty();
+    ENCRYPTING_TYPES.stream()
+        .filter(type -> withRsa || !type.startsWith("rsa"))
+        .forEach(this::encryptingKey);
     SIGNING_TYPES.forEach(this::signingKey);
     if (!data.isVault()) {
       encryptingKey("xchacha20-poly1305");
@@ -87,8 +91,10 @@ final class SecretsEngines {
     data.send("transit/keys/rotated/rotate", "{}");
     data.send(
         "transit/keys/rotated/config", "{'min_encryption_version':2,'deletion_allowed':true}");
-    // This request creates an RSA-4096 key.
-    data.shows("transit/wrapping_key");
+    if (withRsa) {
+      // This request creates an RSA-4096 key.
+      data.shows("transit/wrapping_key");
+    }
   }
 
   private void encryptingKey(String type) {

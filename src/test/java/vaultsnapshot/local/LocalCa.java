@@ -12,11 +12,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
+import vaultsnapshot.config.NativeCrypto;
 
 /** A private CA. Its certificates are valid for one day. */
 public final class LocalCa {
   /** The password of the files that {@link #writeTrustStore} writes. */
   public static final String TRUST_STORE_PASSWORD = "changeit";
+
+  static {
+    // The tests run without the optimising compiler, which the JDK's own TLS needs.
+    NativeCrypto.install();
+  }
 
   private final HeldCertificate ca =
       new HeldCertificate.Builder()

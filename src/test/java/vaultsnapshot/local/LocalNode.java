@@ -27,7 +27,10 @@ public final class LocalNode {
   private final BaoApi api;
   private final int clusterPort;
   private final Consumer<JsonObject> changes;
-  private final Map<String, String> variables = new HashMap<>();
+
+  /** With more memory, the server spends less time on collecting garbage. */
+  private final Map<String, String> variables = new HashMap<>(Map.of("GOGC", "400"));
+
   private Optional<LocalProcess> process = Optional.empty();
 
   LocalNode(
