@@ -149,7 +149,7 @@ public final class Backup {
   private void tagOldSnapshots(Run run) throws InterruptedException {
     if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
       log.info(
-          "Only manual snapshots expire after this backup, because RETENTION_DAYS isn't set. The function gets it from the current template.");
+          "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.");
     }
     try {
       int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());

@@ -40,7 +40,7 @@ import vaultsnapshot.vault.discovery.SealStatus;
     abbreviateSynopsis = true,
     header = "Bring secrets, keys, policies or engines back from a snapshot.",
     description =
-        "Asks before it writes. You need VAULT_ADDR, a token, and the unseal keys of the snapshot's time, with --whole today's. See docs/recover.md.")
+        "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys. --whole needs today's keys. See docs/recover.md.")
 final class RecoverCommand implements Callable<Integer> {
   private final CommandContext context;
 

@@ -51,7 +51,7 @@ final class RestoreTexts {
             lost(plan, replacement),
             target.contents().isEmpty()
                 ? ""
-                : "Leases that the snapshot doesn't have. Revoke them first, or their database and cloud users stay.",
+                : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault never deletes their database and cloud users.",
             "Tokens and secret IDs that were revoked since the snapshot work again.")
         + row(
             "Backup",

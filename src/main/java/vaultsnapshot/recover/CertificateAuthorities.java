@@ -276,7 +276,7 @@ final class CertificateAuthorities implements Items {
       Optional<JsonObject> key = api.read(live.path() + "key/" + other);
       if (!other.equals(id) && key.flatMap(found -> Json.text(found, "key_name")).equals(name)) {
         throw new ExplainedException(
-            "The key is back with the ID %s, but without its name, which another key has now."
+            "The key is back with the ID %s, but without its name, which another key has now. Use the ID, or rename the keys."
                 .formatted(id));
       }
     }

@@ -91,7 +91,7 @@ record LiveEngine(String path, String type, JsonObject settings, Optional<String
   void requireType(String expected, String data) throws ExplainedException {
     if (!type.equals(expected) && !(isVersioned() && expected.equals(KvMount.V1))) {
       throw new ExplainedException(
-          "%s was in %s, but %s is %s now. Nothing was changed. Disable this engine, or choose one of the same type with --to."
+          "%s was in %s, but %s is %s now. Nothing was changed. With --to, choose an engine of the same type. Or disable this one, which deletes its data."
               .formatted(data, expected, path, type));
     }
   }

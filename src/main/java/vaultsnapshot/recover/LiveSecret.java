@@ -62,7 +62,7 @@ final class LiveSecret {
         new ArrayList<>(metadata.isEmpty() ? List.of() : changedSettings(wanted));
     if (value.isPresent() && isSame(value.get(), wanted.value())) {
       Optional<String> end =
-          unwantedEnd(wanted).map(time -> "Vault will delete the present version at " + time);
+          unwantedEnd(wanted).map(time -> "Vault will delete the current version at " + time);
       if (end.isPresent() && changes.isEmpty() && newVersionsEnd(wanted).isPresent()) {
         return new Difference(State.SAME, 0, List.of(end.get() + " (delete_version_after)"));
       }

@@ -135,7 +135,7 @@ public final class Recovery {
     if (!unmatched.isEmpty()) {
       throw new InvalidInputException(
           "--exclude",
-          "%s isn't in this snapshot. End a folder with a slash"
+          "%s isn't in this snapshot. Check the spelling. If it is a folder, add a slash"
               .formatted(Printable.line(unmatched.getFirst().path())));
     }
     forEach(new Source(selection, settings, _ -> {}), compare);
@@ -251,7 +251,7 @@ public final class Recovery {
 
   private void appendUnchanged(StringBuilder text) {
     append(text, "Different. To replace them, add --overwrite", kept, false);
-    append(text, "The same, but only for now", expiring, false);
+    append(text, "The same, but Vault will delete them", expiring, false);
   }
 
   /** Names what nothing can bring back through Vault's API. */
@@ -260,7 +260,7 @@ public final class Recovery {
         .filter(
             engine -> chosen.keySet().stream().anyMatch(path -> path.startsWith(engine.getKey())))
         .map(engine ->
-            "%s comes back without %s. Only --whole brings back all of it, and needs a disabled or empty engine.\n"
+            "%s comes back without %s. To get that too, use --whole instead, while the engine is still disabled or empty.\n"
                 .formatted(Printable.line(engine.getKey()), engine.getValue()))
         .collect(Collectors.joining());
   }
@@ -349,7 +349,8 @@ public final class Recovery {
     StringBuilder text = new StringBuilder("Recovered %s.\n".formatted(describeResult()));
     appendUnchanged(text.append(describeLosses()).append(describeDeleted()));
     if (sources.stream().anyMatch(source -> source.selection().isFolder())) {
-      text.append("For what was lost before this snapshot, choose an earlier one with --snapshot.");
+      text.append(
+          "If something was lost before this snapshot was taken, choose an earlier one with --snapshot.");
     }
     return text.toString().strip();
   }

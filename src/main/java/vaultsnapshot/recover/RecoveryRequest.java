@@ -146,7 +146,7 @@ public record RecoveryRequest(
         || version.isPresent()
         || excluded.stream().anyMatch(part -> part.asFolder().path().startsWith(path))) {
       throw new ExplainedException(
-          "%s. Its parts can't be recovered singly. To look them up, run 'vault-snapshot open'. If all of it was disabled, bring it back to its old path: vault-snapshot recover --whole %s"
+          "%s. You can only recover it as a whole. To read single items, run 'vault-snapshot open'. If it was disabled, bring it back to its old path: vault-snapshot recover --whole %s"
               .formatted(subject, Printable.shellWord(path)));
     }
     // Backups go on after the mistake, so an older snapshot has the data.

@@ -44,7 +44,7 @@ public final class KmsKeyChange {
               : earlier(store.catalog().list(), location);
       if (all.isEmpty()) {
         context.note(
-            "No earlier snapshot shows your cluster's KMS key. Check the key below yourself.");
+            "There is no earlier snapshot to compare the KMS key with. Check that the key below is your cluster's.");
       }
       for (ListedSnapshot earlier : all) {
         Optional<String> other = otherKey(store, earlier, seal);

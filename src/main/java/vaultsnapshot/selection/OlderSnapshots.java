@@ -53,7 +53,7 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       } else if (snapshot.name().beforeRestore()) {
         // Its values may be the wrong ones that made the restore necessary.
         context.note(
-            "Not searched: %s has the data that a restore replaced. To use it, add --snapshot %s"
+            "Not searched: %s was taken just before a restore, so its data may be wrong. To use it anyway, add --snapshot %s"
                 .formatted(key, key));
       } else if (reader.read(key)) {
         return;

@@ -31,10 +31,10 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
   static SnapshotInBucket selectForeign(CatalogConnection store, String key)
       throws IOException, InterruptedException {
     SnapshotInBucket snapshot = select(store, key);
-    Optional<String> advice = RepackedFile.advice(snapshot.open(Deadlines.lookUp()), "download");
+    Optional<String> advice = RepackedFile.advice(snapshot.open(Deadlines.lookUp()), "packed.snap");
     if (advice.isPresent()) {
       throw new ExplainedException(
-          "Vault can't use this file as it is. Download it:\n  aws s3 cp %s download\nThe file %s"
+          "Vault can't read this file until you repair it. First download it:\n  aws s3 cp %s packed.snap\nThe file %s"
               .formatted(Printable.shellWord(snapshot.location()), advice.get()));
     }
     return snapshot;

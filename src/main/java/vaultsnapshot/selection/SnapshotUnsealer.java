@@ -43,7 +43,7 @@ public final class SnapshotUnsealer {
       }
     }
     return switch (snapshot.sealType()) {
-      case "shamir", "static" -> unsealWithTypedKeys(context, snapshot, keyName);
+      case "shamir", "static" -> unsealWithEnteredKeys(context, snapshot, keyName);
       case "awskms" -> snapshot.unseal(new KmsSealKey(context.err()));
       default ->
           throw new ExplainedException(
@@ -52,7 +52,7 @@ public final class SnapshotUnsealer {
     };
   }
 
-  private static OpenSnapshot unsealWithTypedKeys(
+  private static OpenSnapshot unsealWithEnteredKeys(
       CommandContext context, SealedSnapshot snapshot, String keyName)
       throws IOException, InterruptedException {
     boolean terminal = StandardInput.hide();

@@ -140,7 +140,7 @@ final class RecoverEnginesIT {
 
     recover(cli, "expiry/app", file);
     assertThat(cli.out())
-        .contains("only for now: 1\n  expiry/app: Vault will delete the present version at");
+        .contains("will delete them: 1\n  expiry/app: Vault will delete the current version at");
 
     api.post("expiry/config", json("{'delete_version_after': '0s'}"));
     assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
@@ -353,7 +353,7 @@ final class RecoverEnginesIT {
       assertThat(after.get(name)).isEqualTo(before.get(name));
     }
     recover(cli, "pki/", file);
-    assertThat(cli.out()).doesNotContain("Missing").contains("The same: 3");
+    assertThat(cli.out()).doesNotContain("Missing").contains("The same: 4");
 
     api.delete("pki/issuer/old");
     recover(cli, "pki/", file, "yes");

@@ -60,7 +60,7 @@ final class OlderSnapshotsTest {
     assertThat(err.toString(StandardCharsets.UTF_8))
         .contains(
             "Not searched: prod/20261208T000000Z.snap is archived",
-            "before-restore.snap has the data that a restore replaced",
+            "before-restore.snap was taken just before a restore",
             "snapshot 5 of 6");
   }
 

@@ -48,7 +48,7 @@ final class Dependents {
           Json.text(limit, "namespace_path").orElse("") + Json.text(limit, "mount_path").orElse("");
       if (isLeftOut(path)) {
         changes.remove(key);
-        report.addLeftOut("Rate limits of paths that are left out", key);
+        report.addLeftOut("Rate limit quotas of mounts and namespaces that aren't restored", key);
       }
     }
   }
@@ -62,7 +62,9 @@ final class Dependents {
     String namespace = start == 0 ? "" : namespaces.get(key.substring(0, start));
     String issuer = namespace + key.substring(start + LEASES.length(), key.lastIndexOf('/') + 1);
     if (namespace != null && isLeftOut(issuer)) {
-      report.addTask("No cluster will revoke these leases, so delete their users yourself", issuer);
+      report.addTask(
+          "No cluster will revoke these leases, so delete their database or cloud users yourself",
+          issuer);
     }
   }
 

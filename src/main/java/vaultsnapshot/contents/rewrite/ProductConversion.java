@@ -46,7 +46,7 @@ final class ProductConversion {
     this.report = report;
     OF_ONE_PRODUCT.forEach(changes::remove);
     report.addTask(
-        "Check for more options that only %s has, because they have no effect here"
+        "Other options that only %s has don't work in this cluster. Check whether you use any in"
             .formatted(target.openBao() ? "Vault" : "OpenBao"),
         "all roles and engines");
   }
@@ -79,8 +79,7 @@ final class ProductConversion {
   void convertOther(String key) {
     if (key.startsWith(LOCKED_USERS)) {
       changes.remove(LOCKED_USERS);
-      report.addLeftOut(
-          "Locks after wrong passwords, which the products store differently", "sys/locked-users");
+      report.addLeftOut("User lockouts, so locked users can log in again", "sys/locked-users");
     }
   }
 
@@ -122,7 +121,7 @@ final class ProductConversion {
         changes.put(entry.key(), policy);
       } else {
         report.addTask(
-            "Vault allows slashes in the values of templates, so check what these policies allow",
+            "Unlike OpenBao, Vault allows '/' in the values of identity templates. Check whether these policies now allow too much",
             path);
       }
     }
