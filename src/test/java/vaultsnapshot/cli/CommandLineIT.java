@@ -60,9 +60,11 @@ final class CommandLineIT {
     environment.put("VAULT_ADDR", openBao.vaultAddress());
     environment.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
     environment.put("VAULT_TOKEN", openBao.keys().rootToken());
-    CommandLineProcess cli = new CommandLineProcess(folder, environment);
+    CommandRunner cli = new CommandRunner(environment);
 
-    Result taken = cli.run("snapshot", "--label", "before-upgrade", "--json");
+    Result taken =
+        new CommandLineProcess(folder, environment)
+            .run("snapshot", "--label", "before-upgrade", "--json");
     assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
     JsonObject receipt = json(taken);
     assertThat(receipt.get("status").getAsString()).isEqualTo("stored");
@@ -130,7 +132,7 @@ final class CommandLineIT {
     assertThat(cli.run("verify", "20990101T000000Z").exitCode()).isEqualTo(ExitCode.FAILED);
   }
 
-  private static void checkRestore(CommandLineProcess cli, String key) {
+  private static void checkRestore(CommandRunner cli, String key) {
     JsonObject body = new JsonObject();
     body.addProperty("type", "kv");
     openBao.admin().post("sys/mounts/after-the-snapshot", body);
@@ -332,7 +334,7 @@ final class CommandLineIT {
     for (String each : List.of(key, foreign, "raft.snap", "logs/today.txt")) {
       s3().putObject(request -> request.bucket(own).key(each), Path.of(VAULT));
     }
-    CommandLineProcess cli = new CommandLineProcess(folder, Map.of("SNAPSHOT_BUCKET", own));
+    CommandRunner cli = new CommandRunner(Map.of("SNAPSHOT_BUCKET", own));
     String address = "s3://" + own + "/";
 
     Result listed = cli.run("list");
@@ -345,7 +347,7 @@ final class CommandLineIT {
             request -> request.bucket(own).key("raft.snap.bz2"), RequestBody.fromString("BZh9"));
     assertThat(cli.run("verify", address + "raft.snap.bz2").err())
         .containsSubsequence(
-            "aws s3 cp " + address + "raft.snap.bz2 download", "bzip2 -d < download");
+            "aws s3 cp " + address + "raft.snap.bz2 packed.snap", "bzip2 -d < packed.snap");
 
     s3().putObject(request -> request.bucket(own).key(key.replace("prod", "test")), Path.of(VAULT));
     Result unclear = cli.run("usage", "--without-keys");
@@ -354,7 +356,7 @@ final class CommandLineIT {
     assertThat(cli.run("usage", "--without-keys", key).exitCode()).as("names its cluster").isZero();
 
     Map<String, String> mistyped = Map.of("SNAPSHOT_BUCKET", own, "CLUSTER_NAME", "prd");
-    assertThat(new CommandLineProcess(folder, mistyped).run("list").err()).contains("prod, test");
+    assertThat(new CommandRunner(mistyped).run("list").err()).contains("prod, test");
   }
 
   private static Map<String, String> environment(String cluster) {

@@ -154,7 +154,7 @@ final class EverythingArrivesIT {
     List<String> answers = new ArrayList<>(original.keys());
     answers.addAll(List.of("yes", "yes"));
     Result done =
-        cli(target, target.keys().rootToken())
+        new CommandRunner(variables(target, target.keys().rootToken()))
             .answer(
                 answers,
                 "recover",
@@ -178,7 +178,7 @@ final class EverythingArrivesIT {
 
     target.admin().post("transit/keys/new", json("{'type':'hmac','key_size':32}"));
     Result occupied =
-        cli(target, target.keys().rootToken())
+        new CommandRunner(variables(target, target.keys().rootToken()))
             .answer(
                 answers,
                 "recover",
@@ -213,7 +213,7 @@ final class EverythingArrivesIT {
   void newVaultCountsAsNewAndRefusesWhatItCouldNotUse() {
     String snapshot = ORIGINALS.get(OPENBAO).snapshot();
     try (LocalCluster target = LocalCluster.start(VAULT, 1)) {
-      CommandLineProcess root = cli(target, target.keys().rootToken());
+      CommandRunner root = new CommandRunner(variables(target, target.keys().rootToken()));
       assertThat(root.run("restore", ORIGINALS.get(VAULT).snapshot(), "--new-cluster").out())
           .contains("Data now  nothing");
       assertThat(root.run("restore", snapshot, "--new-cluster").err())
@@ -282,15 +282,17 @@ final class EverythingArrivesIT {
   }
 
   private static CommandLineProcess cli(LocalCluster cluster, String token) {
-    return new CommandLineProcess(
-        folder,
-        Map.of(
-            "VAULT_ADDR",
-            cluster.vaultAddress(),
-            "VAULT_CACERT",
-            cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN",
-            token));
+    return new CommandLineProcess(folder, variables(cluster, token));
+  }
+
+  private static Map<String, String> variables(LocalCluster cluster, String token) {
+    return Map.of(
+        "VAULT_ADDR",
+        cluster.vaultAddress(),
+        "VAULT_CACERT",
+        cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+        "VAULT_TOKEN",
+        token);
   }
 
   private static JsonObject json(String text) {

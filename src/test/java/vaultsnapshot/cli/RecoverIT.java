@@ -175,10 +175,12 @@ final class RecoverIT {
   }
 
   @Test
-  void destroyedSecretIsRecovered() {
+  void destroyedSecretIsRecovered() throws InterruptedException {
     mount(api, "secret", "2");
     write(api, "secret/data/app/db", "old");
-    CommandLineProcess cli = commandLine(newBucket("live"), variables());
+    // A snapshot's time is rounded, so only keys show whether it has a write of the same second.
+    Thread.sleep(1_500);
+    CommandRunner cli = commandLine(newBucket("live"), variables());
     Result taken = cli.run("snapshot");
     assertThat(taken.exitCode()).as(taken.err()).isZero();
 
@@ -216,7 +218,7 @@ final class RecoverIT {
     for (int day = 1; day <= days.size(); day++) {
       put(bucket, "lost/2026110%dT000000Z.snap".formatted(day), days.get(day - 1));
     }
-    CommandLineProcess cli = commandLine(bucket, variables());
+    CommandRunner cli = commandLine(bucket, variables());
     List<String> answers = new ArrayList<>(answers("yes"));
     answers.add("yes");
     Result recovered = cli.answer(answers, "recover", "lost/app");
@@ -247,7 +249,7 @@ final class RecoverIT {
       Result taken = commandLine(bucket, variables()).run("snapshot");
       assertThat(taken.exitCode()).as(taken.err()).isZero();
       production.ca().writePem(folder.resolve("production.pem"));
-      CommandLineProcess cli =
+      CommandRunner cli =
           commandLine(
               bucket,
               Map.of(
@@ -494,7 +496,8 @@ final class RecoverIT {
     put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
     try (FakeKms kms = new FakeKms("awskms-keys.json")) {
       bucket.putAll(kms.environment());
-      CommandLineProcess cli = commandLine(bucket, variables());
+      CommandLineProcess cli =
+          new CommandLineProcess(folder, commandLine(bucket, variables()).variables());
 
       Result refused = cli.answer(List.of("no"), "recover", "secret/a/b");
 
@@ -527,11 +530,10 @@ final class RecoverIT {
     return Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", cluster);
   }
 
-  private static CommandLineProcess commandLine(
-      Map<String, String> bucket, Map<String, String> vault) {
+  private static CommandRunner commandLine(Map<String, String> bucket, Map<String, String> vault) {
     Map<String, String> variables = new HashMap<>(bucket);
     variables.putAll(vault);
-    return new CommandLineProcess(folder, variables);
+    return new CommandRunner(variables);
   }
 
   private static Map<String, String> variables() {

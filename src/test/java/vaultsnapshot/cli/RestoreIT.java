@@ -85,7 +85,7 @@ final class RestoreIT {
   @Test
   void snapshotOfAnotherClusterNeedsTheHostName() {
     List<String> stored = keys();
-    CommandLineProcess wrongVariable = cli(production, "staging");
+    CommandRunner wrongVariable = cli(production, "staging");
 
     Result fromS3 = wrongVariable.run("restore", "newest", "--confirm", "staging");
     assertThat(fromS3.exitCode()).as(fromS3.err()).isEqualTo(ExitCode.USAGE);
@@ -214,7 +214,8 @@ final class RestoreIT {
     try (LocalCluster single = LocalCluster.start(1, "staging-key")) {
       single.leader().limitFileSize(20_000_000);
       Result failed =
-          cli(single, "single").run("restore", stagingSnapshot.toString(), "--confirm", "single");
+          new CommandLineProcess(folder, cli(single, "single").variables())
+              .run("restore", stagingSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
           .contains("It is unclear whether the cluster was changed", "for example a full disk");
@@ -245,7 +246,7 @@ final class RestoreIT {
   void otherSealIsExplained() {
     try (LocalCluster shamir = LocalCluster.start(1)) {
       LocalNode node = shamir.leader();
-      CommandLineProcess cli = cli(shamir, "new");
+      CommandRunner cli = cli(shamir, "new");
       List<String> stored = keys();
       Result refused = cli.run("restore", stagingSnapshot.toString(), "--confirm", HOST);
       assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
@@ -322,20 +323,23 @@ final class RestoreIT {
     return matcher.group(1);
   }
 
-  private static CommandLineProcess cli(LocalCluster cluster, String name) {
+  private static CommandRunner cli(LocalCluster cluster, String name) {
     return cli(cluster, cluster.leader().address(), name, cluster.keys().rootToken());
   }
 
-  private static CommandLineProcess cli(
-      LocalCluster cluster, URI address, String name, String token) {
-    return new CommandLineProcess(
-        folder,
+  private static CommandRunner cli(LocalCluster cluster, URI address, String name, String token) {
+    return new CommandRunner(
         Map.of(
-            "SNAPSHOT_BUCKET", BUCKET,
-            "CLUSTER_NAME", name,
-            "VAULT_ADDR", address.toString(),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", token));
+            "SNAPSHOT_BUCKET",
+            BUCKET,
+            "CLUSTER_NAME",
+            name,
+            "VAULT_ADDR",
+            address.toString(),
+            "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN",
+            token));
   }
 
   private static List<String> keys() {

@@ -1,0 +1,41 @@
+package vaultsnapshot.cli;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.local.LocalAws;
+import vaultsnapshot.local.LocalCa;
+
+/**
+ * Runs commands with LocalStack in the test's JVM, which is much faster than {@link
+ * CommandLineProcess}. Use that for signals, other variables of AWS, and commands that write into
+ * the current folder.
+ */
+record CommandRunner(Map<String, String> variables) {
+  static {
+    // AWS's SDK reads the process's own variables, but prefers these.
+    LocalAws aws = LocalAws.shared();
+    System.setProperty("aws.endpointUrlS3", aws.endpoint().toString());
+    System.setProperty("aws.endpointUrlKms", aws.endpoint().toString());
+    System.setProperty("aws.region", LocalAws.REGION);
+    System.setProperty(
+        "aws.accessKeyId", LocalAws.credentials().resolveCredentials().accessKeyId());
+    System.setProperty(
+        "aws.secretAccessKey", LocalAws.credentials().resolveCredentials().secretAccessKey());
+    System.setProperty("javax.net.ssl.trustStore", aws.trustStore().toString());
+    System.setProperty("javax.net.ssl.trustStorePassword", LocalCa.TRUST_STORE_PASSWORD);
+  }
+
+  Result run(String... arguments) {
+    return answer(List.of(), arguments);
+  }
+
+  /** Runs a command with these lines on standard input. */
+  Result answer(List<String> lines, String... arguments) {
+    Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
+    all.putAll(variables);
+    TestCommandLine cli = new TestCommandLine(all);
+    return new Result(cli.run(lines, arguments), cli.out(), cli.err());
+  }
+}
