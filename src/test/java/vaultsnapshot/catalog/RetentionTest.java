@@ -25,9 +25,9 @@ final class RetentionTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** The system property {@code samples} sets the number of samples for all random tests. */
+  /** One for each schedule. The system property {@code samples} adds more, as in other tests. */
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("samples", 2_000) / 400);
+    return IntStream.range(0, Math.max(5, Integer.getInteger("samples", 0) / 1_000));
   }
 
   @ParameterizedTest
