@@ -503,6 +503,21 @@
         <spotless.check.skip>true</spotless.check.skip>
         <linter.option>-proc:none</linter.option>
       </properties>
+      <build>
+        <plugins>
+          <!-- SAM packages all compiled classes, and the function gets no code that decrypts a snapshot. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>vaultsnapshot/cli/**</exclude>
+                <exclude>vaultsnapshot/recovery/**</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The formatter runs only on JDK 21 or newer. -->
     <profile>

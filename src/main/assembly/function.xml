@@ -11,6 +11,11 @@
     <fileSet>
       <directory>${project.build.outputDirectory}</directory>
       <outputDirectory>/</outputDirectory>
+      <!-- The function gets no code that decrypts a snapshot. -->
+      <excludes>
+        <exclude>vaultsnapshot/cli/**</exclude>
+        <exclude>vaultsnapshot/recovery/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -1,6 +1,6 @@
 """A LocalStack plugin that runs Lambda functions without Docker.
 
-It sends each invocation to vaultsnapshot.local.function.LambdaHost, whose address is in LAMBDA_HOST. LocalStack loads
+It sends each invocation to vaultsnapshot.support.servers.function.LambdaHost, whose address is in LAMBDA_HOST. LocalStack loads
 the plugin if this folder is on PYTHONPATH and LAMBDA_RUNTIME_EXECUTOR is lambda-host.
 """
 

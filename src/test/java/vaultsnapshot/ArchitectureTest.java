@@ -8,61 +8,82 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
+  /** The four folders, and the folders that each may use. */
+  private static final Map<String, Set<String>> FOLDERS =
+      Map.of(
+          "lambda", Set.of("lambda", "core"),
+          "cli", Set.of("cli", "recovery", "core"),
+          "recovery", Set.of("recovery", "core"),
+          "core", Set.of("core"));
+
   /** Each package may use only packages that stand below it, so there are no cycles. */
   private static final List<String> LAYERS =
       List.of(
           "lambda",
+          "lambda.audit",
+          "lambda.check",
           "cli",
-          "selection",
-          "terminal",
-          "recover",
-          "restore",
-          "audit",
-          "backup",
-          "catalog",
-          "s3",
-          "vault",
-          "vault.discovery",
-          "vault.login",
-          "vault.http",
-          "contents.rewrite",
-          "contents",
-          "archive",
-          "stream",
-          "tasks",
-          "telemetry",
-          "config",
-          "errors",
-          "text");
+          "cli.selection",
+          "cli.terminal",
+          "recovery.recover",
+          "recovery.restore",
+          "recovery.contents.rewrite",
+          "recovery.contents",
+          "core.backup",
+          "core.catalog",
+          "core.s3",
+          "core.vault",
+          "core.vault.discovery",
+          "core.vault.login",
+          "core.vault.http",
+          "core.archive",
+          "core.stream",
+          "core.tasks",
+          "core.telemetry",
+          "core.config",
+          "core.errors",
+          "core.text");
 
   private static final String ROOT = "vaultsnapshot.";
 
-  private final JavaClasses classes =
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("vaultsnapshot");
 
   @Test
-  void packagesUseOnlyLowerLayers() {
-    assertThat(classes.stream().map(ArchitectureTest::layer)).isSubsetOf(LAYERS);
-    assertThat(
-            classes.stream()
-                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                .filter(ArchitectureTest::usesHigherLayer)
-                .map(Dependency::getDescription))
+  void foldersUseOnlyWhatTheyMay() {
+    assertThat(dependencies((from, to) -> !FOLDERS.get(folder(from)).contains(folder(to))))
         .isEmpty();
   }
 
-  private static boolean usesHigherLayer(Dependency dependency) {
-    JavaClass target = dependency.getTargetClass();
-    return target.getPackageName().startsWith(ROOT)
-        && LAYERS.indexOf(layer(target)) < LAYERS.indexOf(layer(dependency.getOriginClass()));
+  @Test
+  void packagesUseOnlyLowerLayers() {
+    assertThat(CLASSES.stream().map(ArchitectureTest::layer)).isSubsetOf(LAYERS);
+    assertThat(dependencies((from, to) -> LAYERS.indexOf(to) < LAYERS.indexOf(from))).isEmpty();
+  }
+
+  /** Describes the dependencies between our packages that match. */
+  private static Stream<String> dependencies(BiPredicate<String, String> matches) {
+    return CLASSES.stream()
+        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+        .filter(use -> use.getTargetClass().getPackageName().startsWith(ROOT))
+        .filter(use -> matches.test(layer(use.getOriginClass()), layer(use.getTargetClass())))
+        .map(Dependency::getDescription);
   }
 
   private static String layer(JavaClass type) {
     return type.getPackageName().substring(ROOT.length());
+  }
+
+  private static String folder(String layer) {
+    return layer.replaceFirst("\\..*", "");
   }
 }

@@ -29,10 +29,10 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.backup.RunDependencies;
-import vaultsnapshot.config.Secret;
-import vaultsnapshot.contents.Content;
-import vaultsnapshot.local.LocalCa;
+import vaultsnapshot.core.backup.RunDependencies;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.recovery.contents.Content;
+import vaultsnapshot.support.servers.LocalCa;
 
 /** Checks that no {@code toString} method reveals a secret. */
 final class ToStringTest {

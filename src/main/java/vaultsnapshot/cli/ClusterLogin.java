@@ -1,16 +1,16 @@
 package vaultsnapshot.cli;
 
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.Login;
-import vaultsnapshot.config.Secret;
-import vaultsnapshot.config.VaultSettings;
-import vaultsnapshot.config.VaultVariables;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.Deadlines;
-import vaultsnapshot.vault.VaultClient;
-import vaultsnapshot.vault.VaultSession;
-import vaultsnapshot.vault.http.VaultException;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /** Reaches the cluster at {@code VAULT_ADDR} with the user's token. */
 final class ClusterLogin {

@@ -22,13 +22,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
-import vaultsnapshot.archive.DamagedArchiveException;
-import vaultsnapshot.backup.BackupException;
-import vaultsnapshot.config.VaultVariables;
-import vaultsnapshot.config.Version;
-import vaultsnapshot.errors.Failures;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.config.Version;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Runs the subcommands of {@code vault-snapshot} and reports their failures. */
 @Command(

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli;
 
 import picocli.CommandLine.Option;
-import vaultsnapshot.errors.InvalidInputException;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Options of an early version, so that scripts with them work or learn the replacement. */
 final class FormerOptions {

@@ -2,10 +2,10 @@ package vaultsnapshot.cli;
 
 import java.io.IOException;
 import java.util.Optional;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.restore.TargetCluster;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.text.Printable;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.restore.TargetCluster;
 
 /** Asks for the host name of a cluster before a command replaces its data. */
 final class HostConfirmation {

@@ -17,17 +17,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.contents.KvSecret;
-import vaultsnapshot.contents.KvSecrets;
-import vaultsnapshot.contents.MissingFromSnapshotException;
-import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.errors.ExplainedException;
-import vaultsnapshot.selection.SnapshotUnsealer;
-import vaultsnapshot.selection.TemporarySnapshot;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.SafeOutput;
-import vaultsnapshot.terminal.TextTable;
-import vaultsnapshot.text.Printable;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.contents.KvSecret;
+import vaultsnapshot.recovery.contents.KvSecrets;
+import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
 
 /** Prints the KV secrets of a snapshot. */
 @Command(

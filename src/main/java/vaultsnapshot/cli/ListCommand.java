@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import vaultsnapshot.catalog.SnapshotName;
-import vaultsnapshot.catalog.SnapshotPage;
-import vaultsnapshot.catalog.SnapshotPageReader;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.selection.CatalogConnection;
-import vaultsnapshot.selection.TimeConverter;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.TextTable;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.SnapshotPage;
+import vaultsnapshot.core.catalog.SnapshotPageReader;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Lists the stored snapshots. */
 @Command(

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.config.AwsHttpClients;
-import vaultsnapshot.config.NativeCrypto;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.InterruptHandler;
-import vaultsnapshot.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.InterruptHandler;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.config.NativeCrypto;
 
 /** Starts the command line. */
 public final class Main {

@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
-import vaultsnapshot.config.VaultAddressParser;
-import vaultsnapshot.contents.Seal;
-import vaultsnapshot.restore.Replacement;
-import vaultsnapshot.restore.Restore;
-import vaultsnapshot.restore.RestorePlan;
-import vaultsnapshot.restore.RewrittenRestore;
-import vaultsnapshot.text.Printable;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.contents.Seal;
+import vaultsnapshot.recovery.restore.Replacement;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RewrittenRestore;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {

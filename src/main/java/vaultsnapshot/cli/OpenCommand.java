@@ -12,19 +12,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.ServerVersion;
-import vaultsnapshot.contents.SnapshotOrigin;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.restore.InstalledServer;
-import vaultsnapshot.restore.ServerVariables;
-import vaultsnapshot.restore.TemporaryServer;
-import vaultsnapshot.selection.SelectedSnapshot;
-import vaultsnapshot.selection.SnapshotSelector;
-import vaultsnapshot.selection.SnapshotUnsealer;
-import vaultsnapshot.selection.TemporarySnapshot;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.Deadlines;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.ServerVersion;
+import vaultsnapshot.recovery.contents.SnapshotOrigin;
+import vaultsnapshot.recovery.restore.InstalledServer;
+import vaultsnapshot.recovery.restore.ServerVariables;
+import vaultsnapshot.recovery.restore.TemporaryServer;
 
 /** Opens a snapshot in a temporary server. */
 @Command(

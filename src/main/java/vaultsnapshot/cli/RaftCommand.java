@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.VaultSettings;
-import vaultsnapshot.config.VaultVariables;
-import vaultsnapshot.errors.ExplainedException;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.Deadlines;
-import vaultsnapshot.terminal.TextTable;
-import vaultsnapshot.vault.RaftPeer;
-import vaultsnapshot.vault.VaultClient;
-import vaultsnapshot.vault.VaultSession;
-import vaultsnapshot.vault.discovery.SealStatus;
-import vaultsnapshot.vault.http.VaultException;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.RaftPeer;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /** Shows and changes the members of a Raft cluster. */
 @Command(

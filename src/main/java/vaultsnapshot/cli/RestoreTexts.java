@@ -6,15 +6,15 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.contents.Seal;
-import vaultsnapshot.contents.rewrite.RewriteReport;
-import vaultsnapshot.restore.PlainRestore;
-import vaultsnapshot.restore.PluginCatalog;
-import vaultsnapshot.restore.Replacement;
-import vaultsnapshot.restore.RestorePlan;
-import vaultsnapshot.restore.RewrittenRestore;
-import vaultsnapshot.restore.TargetCluster;
-import vaultsnapshot.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.recovery.contents.Seal;
+import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+import vaultsnapshot.recovery.restore.PlainRestore;
+import vaultsnapshot.recovery.restore.PluginCatalog;
+import vaultsnapshot.recovery.restore.Replacement;
+import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.restore.TargetCluster;
 
 /** Texts that {@code restore} prints before it changes a cluster. */
 final class RestoreTexts {

@@ -4,12 +4,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import vaultsnapshot.backup.BackupException;
-import vaultsnapshot.catalog.Receipt;
-import vaultsnapshot.config.BackupRequest;
-import vaultsnapshot.config.StorageSettings;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Takes a snapshot and stores it in S3. */
 @Command(

@@ -2,9 +2,9 @@ package vaultsnapshot.cli;
 
 import java.io.IOException;
 import picocli.CommandLine.Option;
-import vaultsnapshot.selection.SnapshotSelector;
-import vaultsnapshot.selection.TemporarySnapshot;
-import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
 
 /** The option {@code --snapshot} of commands that read secrets from a snapshot. */
 final class SnapshotOption {

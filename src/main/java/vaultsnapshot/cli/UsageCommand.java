@@ -7,14 +7,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.SealedSnapshot;
-import vaultsnapshot.contents.StorageUsage;
-import vaultsnapshot.selection.SnapshotSelector;
-import vaultsnapshot.selection.SnapshotUnsealer;
-import vaultsnapshot.selection.TemporarySnapshot;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.TextTable;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.contents.StorageUsage;
 
 /** Shows what fills a cluster's storage. */
 @Command(

@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
-import vaultsnapshot.contents.Mount;
-import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.rewrite.MountMerge;
-import vaultsnapshot.recover.PausedRestore;
-import vaultsnapshot.recover.RestoredMount;
-import vaultsnapshot.restore.Restore;
-import vaultsnapshot.restore.TargetCluster;
-import vaultsnapshot.stream.StagedFile;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.Deadlines;
-import vaultsnapshot.text.Printable;
-import vaultsnapshot.vault.DataApi;
-import vaultsnapshot.vault.VaultClient;
-import vaultsnapshot.vault.VaultSession;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.rewrite.MountMerge;
+import vaultsnapshot.recovery.recover.PausedRestore;
+import vaultsnapshot.recovery.recover.RestoredMount;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.TargetCluster;
 
 /**
  * The options, the question and the messages for engines and login methods that come back as a

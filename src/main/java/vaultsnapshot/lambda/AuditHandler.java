@@ -1,7 +1,7 @@
 package vaultsnapshot.lambda;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static vaultsnapshot.telemetry.LogField.field;
+import static vaultsnapshot.core.telemetry.LogField.field;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
@@ -10,19 +10,19 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import software.amazon.awssdk.services.s3.S3Client;
-import vaultsnapshot.audit.Audit;
-import vaultsnapshot.audit.AuditReport;
-import vaultsnapshot.audit.SnapshotAge;
-import vaultsnapshot.catalog.SnapshotCatalog;
-import vaultsnapshot.config.AuditAction;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.EventReader;
-import vaultsnapshot.config.NativeCrypto;
-import vaultsnapshot.config.RetentionDays;
-import vaultsnapshot.config.StorageSettings;
-import vaultsnapshot.errors.Problems;
-import vaultsnapshot.s3.Bucket;
-import vaultsnapshot.s3.S3Clients;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.AuditAction;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.S3Clients;
+import vaultsnapshot.lambda.audit.Audit;
+import vaultsnapshot.lambda.audit.AuditReport;
+import vaultsnapshot.lambda.audit.SnapshotAge;
 
 /**
  * The Lambda function that checks stored snapshots. It returns the audit's report, or for the

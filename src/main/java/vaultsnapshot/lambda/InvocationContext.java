@@ -1,17 +1,17 @@
 package vaultsnapshot.lambda;
 
-import static vaultsnapshot.telemetry.LogField.field;
+import static vaultsnapshot.core.telemetry.LogField.field;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
-import vaultsnapshot.config.NativeCrypto;
-import vaultsnapshot.config.Version;
-import vaultsnapshot.telemetry.Log;
-import vaultsnapshot.telemetry.LogField;
-import vaultsnapshot.telemetry.Metrics;
+import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.config.Version;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.telemetry.LogField;
+import vaultsnapshot.core.telemetry.Metrics;
 
 /** One invocation of a Lambda function, with its log and its metrics. */
 record InvocationContext(Context context, Log log, Metrics metrics, Instant startedAt) {

@@ -1,6 +1,6 @@
 package vaultsnapshot.lambda;
 
-import vaultsnapshot.errors.Failures;
+import vaultsnapshot.core.errors.Failures;
 
 /**
  * Gives the caller the message of a failure, without its causes and stack trace. Lambda would print

@@ -1,7 +1,7 @@
 package vaultsnapshot.lambda;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static vaultsnapshot.telemetry.LogField.field;
+import static vaultsnapshot.core.telemetry.LogField.field;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
@@ -13,27 +13,27 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.services.s3.S3Client;
-import vaultsnapshot.backup.Backup;
-import vaultsnapshot.backup.BackupException;
-import vaultsnapshot.backup.ProgressListener;
-import vaultsnapshot.backup.RunDependencies;
-import vaultsnapshot.backup.SetupCheck;
-import vaultsnapshot.backup.SetupReport;
-import vaultsnapshot.catalog.Receipt;
-import vaultsnapshot.catalog.SizeDrop;
-import vaultsnapshot.catalog.SnapshotCatalog;
-import vaultsnapshot.config.BackupRequest;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.EventReader;
-import vaultsnapshot.config.NativeCrypto;
-import vaultsnapshot.config.SecretStore;
-import vaultsnapshot.config.Settings;
-import vaultsnapshot.errors.InvalidInputException;
-import vaultsnapshot.errors.Problems;
-import vaultsnapshot.s3.Bucket;
-import vaultsnapshot.s3.PartBuffers;
-import vaultsnapshot.s3.S3Clients;
-import vaultsnapshot.telemetry.Log;
+import vaultsnapshot.core.backup.Backup;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.backup.ProgressListener;
+import vaultsnapshot.core.backup.RunDependencies;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.SizeDrop;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.config.SecretStore;
+import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.s3.S3Clients;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.lambda.check.SetupCheck;
+import vaultsnapshot.lambda.check.SetupReport;
 
 /**
  * The Lambda function that takes backups. It returns the receipt, or for the action {@code check}

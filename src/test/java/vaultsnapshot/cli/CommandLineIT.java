@@ -27,10 +27,10 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.RefusingPort;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCluster;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
 
 /** Runs the packaged command line with a real OpenBao and a local S3. */
 final class CommandLineIT {

@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCa;
-import vaultsnapshot.local.Waiting;
-import vaultsnapshot.local.WorkFolder;
-import vaultsnapshot.text.Printable;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.WorkFolder;
 
 /** Runs the packaged command line in its own process. */
 public final class CommandLineProcess {

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCa;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCa;
 
 /**
  * Runs commands with LocalStack in the test's JVM, which is much faster than {@link

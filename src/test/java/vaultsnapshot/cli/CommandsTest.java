@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.selection.TimeConverter;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.ProgressLine;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.support.fakes.FakeVault;
 
 final class CommandsTest {
   private static final int SCREEN_LINES = 24;

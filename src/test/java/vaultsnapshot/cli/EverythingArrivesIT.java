@@ -1,8 +1,8 @@
 package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.local.Product.OPENBAO;
-import static vaultsnapshot.local.Product.VAULT;
+import static vaultsnapshot.support.servers.Product.OPENBAO;
+import static vaultsnapshot.support.servers.Product.VAULT;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -24,15 +24,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
-import vaultsnapshot.everything.Difference;
-import vaultsnapshot.everything.Everything;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.ClusterKeys;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.LocalNode;
-import vaultsnapshot.local.PostgresServer;
-import vaultsnapshot.local.Product;
+import vaultsnapshot.support.everything.Difference;
+import vaultsnapshot.support.everything.Everything;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.ClusterKeys;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
 
 /**
  * Brings a cluster with one of everything into each product. The command must name all that differs

@@ -8,7 +8,7 @@ import mockwebserver3.Dispatcher;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import mockwebserver3.RecordedRequest;
-import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
 
 /** Answers as AWS KMS does, with the recorded keys of a former test cluster. */
 final class FakeKms implements AutoCloseable {

@@ -1,9 +1,9 @@
 package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.fakes.FakeVault.json;
-import static vaultsnapshot.fakes.LoopbackServer.cut;
-import static vaultsnapshot.fakes.LoopbackServer.noAnswer;
+import static vaultsnapshot.support.fakes.FakeVault.json;
+import static vaultsnapshot.support.fakes.LoopbackServer.cut;
+import static vaultsnapshot.support.fakes.LoopbackServer.noAnswer;
 
 import java.io.IOException;
 import java.net.URI;
@@ -27,12 +27,12 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.SharedCertificates;
-import vaultsnapshot.fakes.SyntheticSnapshot;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.Relay;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SharedCertificates;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Presses Ctrl-C or breaks the connection while Vault sends or receives a snapshot. */
 final class InterruptionIT {

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.contents.OpenableSnapshots;
-import vaultsnapshot.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
 
 final class KvCommandTest {
   private static final String FILE = OpenableSnapshots.file("snapshot.snap").toString();

@@ -29,18 +29,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
-import vaultsnapshot.contents.OpenableSnapshots;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.Product;
-import vaultsnapshot.local.SampleData;
-import vaultsnapshot.local.TcpListener;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.SampleData;
+import vaultsnapshot.support.servers.TcpListener;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Opens a snapshot in a temporary server while its cluster runs. */
 final class OpenIT {

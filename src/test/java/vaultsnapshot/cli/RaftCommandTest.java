@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.SharedCertificates;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SharedCertificates;
 
 final class RaftCommandTest {
   @ParameterizedTest

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.Waiting;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Loses keys, CAs, policies, engines and namespaces of a real cluster, and recovers them. */
 @Tag("both-products")

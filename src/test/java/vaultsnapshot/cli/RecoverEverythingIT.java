@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.everything.Everything;
-import vaultsnapshot.local.BaoAnswer;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.LocalNode;
-import vaultsnapshot.local.PostgresServer;
-import vaultsnapshot.local.Product;
-import vaultsnapshot.local.Waiting;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.everything.Everything;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Disables all engines and login methods of a cluster with one of everything, and brings them back.

@@ -29,21 +29,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.contents.KvSecret;
-import vaultsnapshot.contents.KvSecrets;
-import vaultsnapshot.contents.OpenSnapshot;
-import vaultsnapshot.contents.OpenableSnapshots;
-import vaultsnapshot.contents.SealKeyUnwrapper;
-import vaultsnapshot.contents.SealedSnapshot;
-import vaultsnapshot.contents.ShamirShares;
-import vaultsnapshot.local.BaoAnswer;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.Terminal;
-import vaultsnapshot.local.Waiting;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.KvSecret;
+import vaultsnapshot.recovery.contents.KvSecrets;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.contents.ShamirShares;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Compares a snapshot of a live OpenBao with its API, and recovers secrets with the packaged jar.

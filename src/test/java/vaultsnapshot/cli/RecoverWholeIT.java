@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.LocalNode;
-import vaultsnapshot.local.Product;
-import vaultsnapshot.local.Terminal;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Brings a login method back to a single node, while something goes wrong. */
 final class RecoverWholeIT {

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.contents.OpenableSnapshots;
-import vaultsnapshot.fakes.RefusingPort;
-import vaultsnapshot.local.BaoAnswer;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.KvStore;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.LocalNode;
-import vaultsnapshot.local.Product;
-import vaultsnapshot.local.Relay;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Restores snapshots into right and wrong clusters. The tests leave the data of both clusters as it

@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.contents.OpenableSnapshots;
-import vaultsnapshot.local.BaoAnswer;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.ClusterKeys;
-import vaultsnapshot.local.KvStore;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.LocalNode;
-import vaultsnapshot.local.Product;
-import vaultsnapshot.local.SampleData;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.ClusterKeys;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.SampleData;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Clusters take snapshots of clusters with other unseal keys, and keep their own keys. */
 @Tag("both-products")

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.contents.OpenableSnapshots;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.Terminal;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.Terminal;
 
 /** Runs the packaged command line on a terminal, as people do. */
 final class TerminalIT {

@@ -8,8 +8,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import vaultsnapshot.terminal.CommandContext;
-import vaultsnapshot.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.SafeOutput;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 final class TestCommandLine {

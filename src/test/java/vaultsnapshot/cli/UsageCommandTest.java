@@ -6,7 +6,7 @@ import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
 
 final class UsageCommandTest {
   private final TestCommandLine cli = new TestCommandLine(Map.of());

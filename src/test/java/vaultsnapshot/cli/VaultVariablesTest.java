@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.ProxySettings;
-import vaultsnapshot.config.Settings;
-import vaultsnapshot.config.VaultVariables;
-import vaultsnapshot.errors.Problems;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.RefusingPort;
-import vaultsnapshot.fakes.SharedCertificates;
-import vaultsnapshot.local.LocalCa;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.ProxySettings;
+import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.fakes.SharedCertificates;
+import vaultsnapshot.support.servers.LocalCa;
 
 final class VaultVariablesTest {
   // Errors show which address a command uses.

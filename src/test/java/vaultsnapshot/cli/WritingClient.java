@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
 
 /** Writes one secret after the other, and remembers those that the cluster confirmed. */
 final class WritingClient implements AutoCloseable {

@@ -22,11 +22,11 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
-import vaultsnapshot.iam.GuardedAws;
-import vaultsnapshot.iam.Policies;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.support.iam.GuardedAws;
+import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
 
 /** The deployed stack backs up on schedule, needs all of its permissions, and alerts. */
 final class DeployIT {

@@ -12,15 +12,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.lambda.PreparedCluster;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.WorkFolder;
-import vaultsnapshot.local.function.LambdaHost;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.function.LambdaHost;
 import vaultsnapshot.template.Place;
 import vaultsnapshot.template.Stack;
 import vaultsnapshot.template.Template;
-import vaultsnapshot.text.Json;
 
 /** The stacks that {@code sam deploy} creates in LocalStack for two clusters. */
 final class DeployedStack implements AutoCloseable {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.local.InstalledTools;
+import vaultsnapshot.support.servers.InstalledTools;
 
 /** A user document, or one section of it. */
 public record Page(String text) {

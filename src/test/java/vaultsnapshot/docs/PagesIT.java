@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.local.InstalledTools;
+import vaultsnapshot.support.servers.InstalledTools;
 
 /**
  * All commands of the user documents mean the same in bash and zsh, and each page sets the

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalAws;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
 
 /** An interactive shell on a terminal. It reads '#' and '!' differently than a script does. */
 public enum Shell {

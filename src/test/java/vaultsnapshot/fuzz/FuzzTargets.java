@@ -4,9 +4,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import vaultsnapshot.archive.ArchiveFuzz;
-import vaultsnapshot.catalog.ReceiptFuzz;
-import vaultsnapshot.config.SecretFuzz;
+import vaultsnapshot.core.archive.ArchiveFuzz;
+import vaultsnapshot.core.catalog.ReceiptFuzz;
+import vaultsnapshot.core.config.SecretFuzz;
 
 /** Lists all targets by name. {@code src/test/resources/fuzz} has a file for each. */
 public final class FuzzTargets {

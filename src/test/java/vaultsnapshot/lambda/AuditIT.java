@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Tag;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
-import vaultsnapshot.local.LocalAws;
+import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.template.ExampleStack;
 
 /** The packaged audit function checks snapshots that real runs stored. */

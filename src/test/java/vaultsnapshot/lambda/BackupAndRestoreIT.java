@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.local.KvStore;
-import vaultsnapshot.local.Waiting;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.Waiting;
 
 /** The product in one test: back up a cluster, lose a secret, restore the snapshot. */
 @Tag("both-products")

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import vaultsnapshot.archive.Verification;
-import vaultsnapshot.archive.VerifiedSnapshot;
-import vaultsnapshot.local.KvStore;
-import vaultsnapshot.local.function.OutputLine;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.archive.Verification;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.function.OutputLine;
 
 /** Backups by the packaged function in AWS's runtime client, of a real OpenBao into a real S3. */
 @Tag("both-products")

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.local.BaoAnswer;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.InstallGuide;
-import vaultsnapshot.local.VaultPolicy;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstallGuide;
+import vaultsnapshot.support.servers.VaultPolicy;
 
 /** The check finds what would stop a backup, and docs/install.md has the least possible policy. */
 final class CheckIT {

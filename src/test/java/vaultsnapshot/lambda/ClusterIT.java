@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.LocalNode;
-import vaultsnapshot.local.Relay;
-import vaultsnapshot.local.function.InvocationResult;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.function.InvocationResult;
 
 /**
  * Backups of a cluster with three nodes, of which some fail. OpenBao standbys answer with old data,

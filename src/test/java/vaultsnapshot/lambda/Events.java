@@ -11,7 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
 
 /** The events of the folder {@code events/}, and variants of them. */
 public final class Events {

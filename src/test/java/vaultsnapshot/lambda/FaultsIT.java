@@ -1,8 +1,8 @@
 package vaultsnapshot.lambda;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.fakes.LoopbackServer.cut;
-import static vaultsnapshot.fakes.LoopbackServer.lostAnswer;
+import static vaultsnapshot.support.fakes.LoopbackServer.cut;
+import static vaultsnapshot.support.fakes.LoopbackServer.lostAnswer;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -30,15 +30,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.archive.Verification;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.FaultProxy;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalCa;
-import vaultsnapshot.local.function.FunctionOptions;
-import vaultsnapshot.local.function.FunctionProcess;
-import vaultsnapshot.local.function.InvocationResult;
-import vaultsnapshot.s3.FakeBucket;
+import vaultsnapshot.core.archive.Verification;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.FaultProxy;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.servers.function.FunctionOptions;
+import vaultsnapshot.support.servers.function.FunctionProcess;
+import vaultsnapshot.support.servers.function.InvocationResult;
 
 /**
  * One fault of each kind between the packaged function and its servers. Whatever happens, the

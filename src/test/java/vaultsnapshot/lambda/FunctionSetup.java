@@ -19,10 +19,10 @@ import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.Tag;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.Relay;
-import vaultsnapshot.local.function.FunctionOptions;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.function.FunctionOptions;
 
 /**
  * A bucket, a secret and the function's environment. The tests keep Vault's address in the secret,

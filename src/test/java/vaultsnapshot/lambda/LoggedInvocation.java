@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.local.Waiting;
-import vaultsnapshot.local.function.InvocationResult;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.function.InvocationResult;
 
 /**
  * The result of an invocation with its log.

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.fakes.AwsLoginBody;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.SharedCertificates;
-import vaultsnapshot.fakes.SyntheticSnapshot;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.LocalIssuer;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.AwsLoginBody;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SharedCertificates;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalIssuer;
 
 /**
  * Each login method works, also at another mount, and its token is revoked. OpenBao has no {@code

@@ -17,7 +17,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.local.InstalledTools;
+import vaultsnapshot.support.servers.InstalledTools;
 
 /** The package that you deploy: {@code target/function.zip}. */
 final class PackageIT {
@@ -43,7 +43,8 @@ final class PackageIT {
   void packageHasClassesAndLibraries() {
     assertThat(names())
         .contains(
-            "vaultsnapshot/lambda/SnapshotHandler.class", "vaultsnapshot/backup/Transfer.class")
+            "vaultsnapshot/lambda/SnapshotHandler.class",
+            "vaultsnapshot/core/backup/Transfer.class")
         .anyMatch(name -> name.matches("lib/s3-[0-9.]+\\.jar"))
         .anyMatch(name -> name.matches("lib/httpclient5-[0-9.]+\\.jar"))
         .anyMatch(name -> name.matches("lib/aws-lambda-java-core-[0-9.]+\\.jar"));
@@ -69,11 +70,16 @@ final class PackageIT {
   }
 
   @Test
+  void packageHasNoCodeThatDecrypts() {
+    assertThat(names())
+        .filteredOn(name -> name.matches("vaultsnapshot/.+"))
+        .allMatch(name -> name.matches("vaultsnapshot/(lambda|core)/.*"));
+  }
+
+  @Test
   void packageHasNoTests() {
     assertThat(names())
         .noneMatch(name -> name.matches("vaultsnapshot/.*(Test|IT)\\.class"))
-        .noneMatch(name -> name.startsWith("vaultsnapshot/local/"))
-        .noneMatch(name -> name.startsWith("vaultsnapshot/fakes/"))
         .noneMatch(name -> name.matches("lib/(junit|assertj|archunit|testcontainers|okhttp).*"));
   }
 

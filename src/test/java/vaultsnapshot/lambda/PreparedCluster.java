@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import vaultsnapshot.local.BaoApi;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.InstallGuide;
-import vaultsnapshot.local.LocalCluster;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstallGuide;
+import vaultsnapshot.support.servers.LocalCluster;
 
 /** An OpenBao with the policy and the AppRole of docs/install.md. */
 public final class PreparedCluster implements AutoCloseable {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
-import vaultsnapshot.local.Waiting;
-import vaultsnapshot.local.function.FunctionOptions;
-import vaultsnapshot.local.function.FunctionProcess;
-import vaultsnapshot.local.function.InvocationResult;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.function.FunctionOptions;
+import vaultsnapshot.support.servers.function.FunctionProcess;
+import vaultsnapshot.support.servers.function.InvocationResult;
 
 /** A process that runs the function in AWS's runtime client. */
 final class RunningFunction implements AutoCloseable {

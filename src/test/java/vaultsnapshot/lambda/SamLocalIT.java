@@ -17,11 +17,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.local.BridgeRelay;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.local.LocalAws;
-import vaultsnapshot.local.Relay;
-import vaultsnapshot.text.Json;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BridgeRelay;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Relay;
 
 /** Builds the function with SAM CLI and invokes it in the container of the java25 runtime. */
 @Tag("docker")

@@ -1,7 +1,7 @@
 package vaultsnapshot.lambda;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.fakes.LoopbackServer.noAnswer;
+import static vaultsnapshot.support.fakes.LoopbackServer.noAnswer;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -27,13 +27,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
-import vaultsnapshot.fakes.FakeVault;
-import vaultsnapshot.fakes.SharedCertificates;
-import vaultsnapshot.fakes.SyntheticSnapshot;
-import vaultsnapshot.local.BaoSetup;
-import vaultsnapshot.local.KvStore;
-import vaultsnapshot.local.LocalCluster;
-import vaultsnapshot.local.function.InvocationResult;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SharedCertificates;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.function.InvocationResult;
 
 /**
  * Puts a recognisable value into each kind of secret, and searches for it in everything that runs

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.local.InstalledTools;
+import vaultsnapshot.support.servers.InstalledTools;
 
 /** One of this project's CloudFormation templates. */
 public final class Template {

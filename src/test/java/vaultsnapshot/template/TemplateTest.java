@@ -23,14 +23,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.config.Environment;
-import vaultsnapshot.config.RetentionDays;
-import vaultsnapshot.config.Settings;
-import vaultsnapshot.config.StorageSettings;
-import vaultsnapshot.errors.Problems;
-import vaultsnapshot.local.InstalledTools;
-import vaultsnapshot.telemetry.Log;
-import vaultsnapshot.telemetry.Metrics;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.telemetry.Metrics;
+import vaultsnapshot.support.servers.InstalledTools;
 
 /** Compares the template with the code. */
 final class TemplateTest {

@@ -1,5 +1,0 @@
-/** Checks that all snapshots exist that should, and that they are good. */
-@NullMarked
-package vaultsnapshot.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The snapshots in the bucket with their receipts, and the tags that let old snapshots expire. */
-@NullMarked
-package vaultsnapshot.catalog;
-
-import org.jspecify.annotations.NullMarked;

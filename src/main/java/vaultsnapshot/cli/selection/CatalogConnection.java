@@ -1,0 +1,231 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.catalog.BucketOverview;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.S3Clients;
+import vaultsnapshot.core.text.Printable;
+
+/** Opens a cluster's catalog for a command, and closes its S3 client. */
+public record CatalogConnection(StorageSettings settings, S3Client s3) implements AutoCloseable {
+  private static final String SCHEME = "s3://";
+
+  private static final Pattern ADDRESS =
+      Pattern.compile(
+          SCHEME + "(?<bucket>[^/]+)/(?<path>(?<parent>(.+?/)??)(?<key>([^/]+/)?[^/]+))");
+
+  /** Dates in any order, such as 22.11.2026 or 11/22/26. */
+  private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}.*";
+
+  private static final int MAX_EXAMPLES = 3;
+
+  /** Opens the bucket and cluster that the variables name, or else the bucket's only cluster. */
+  public static CatalogConnection open(CommandContext context)
+      throws IOException, InterruptedException {
+    return openFor(context, SnapshotSelector.NEWEST);
+  }
+
+  /** Opens the bucket and cluster of a snapshot that isn't a local file. */
+  public static CatalogConnection openFor(CommandContext context, String snapshot)
+      throws IOException, InterruptedException {
+    if (isAddress(snapshot)) {
+      return openAddress(context, snapshot);
+    }
+    if (snapshot.matches(DATE) && TimeConverter.endOf(snapshot).isEmpty()) {
+      throw new InvalidInputException(
+          "Unknown date '" + snapshot + "'",
+          "write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z");
+    }
+    try {
+      CatalogConnection store = open(context, Map.of());
+      if (!store.settings.cluster().isEmpty()) {
+        return store;
+      }
+      try (store) {
+        return open(context, Map.of("CLUSTER_NAME", store.findCluster(snapshot)));
+      }
+    } catch (InvalidInputException incomplete) {
+      throw explain(incomplete, snapshot);
+    }
+  }
+
+  /** Adds that {@code snapshot} isn't a file, because people can have mistyped its name. */
+  public static InvalidInputException explain(InvalidInputException incomplete, String snapshot) {
+    return SnapshotSelector.until(snapshot).isPresent()
+            || isAddress(snapshot)
+            || SnapshotFile.find(snapshot).isPresent()
+        ? incomplete
+        : new InvalidInputException(
+            (Files.isDirectory(Path.of(snapshot))
+                        ? "'%s' is a folder, not a file"
+                        : "There is no file '%s'")
+                    .formatted(snapshot)
+                + ". To look for it in S3, correct the settings",
+            incomplete.problems());
+  }
+
+  private static CatalogConnection openAddress(CommandContext context, String address)
+      throws InvalidInputException {
+    Matcher path = ADDRESS.matcher(address);
+    if (!path.matches()) {
+      throw unknownSnapshot(address);
+    }
+    Optional<String> cluster = clusterOf(path.group("key"));
+    if (cluster.isEmpty() && !BucketOverview.looksLikeSnapshot(address)) {
+      throw unknownSnapshot(address);
+    }
+    return open(
+        context,
+        Map.of(
+            "SNAPSHOT_BUCKET", path.group("bucket"),
+            "SNAPSHOT_PREFIX", cluster.isPresent() ? path.group("parent") : "",
+            "CLUSTER_NAME", cluster.orElse("")));
+  }
+
+  /** Returns the key in the address of a snapshot that another tool stored. */
+  public static Optional<String> foreignKey(String address) {
+    Matcher path = ADDRESS.matcher(address);
+    return path.matches() && clusterOf(path.group("key")).isEmpty()
+        ? Optional.of(path.group("path"))
+        : Optional.empty();
+  }
+
+  private static Optional<String> clusterOf(String key) {
+    return SnapshotName.clusterOf(key.endsWith(".snap") ? key : key + ".snap");
+  }
+
+  private String findCluster(String snapshot) throws IOException, InterruptedException {
+    Optional<String> named = clusterOf(snapshot);
+    if (named.isPresent()) {
+      return named.get();
+    }
+    String found;
+    try {
+      BucketOverview overview = BucketOverview.read(catalog().bucket());
+      if (overview.onlyCluster().isPresent()) {
+        return overview.onlyCluster().get();
+      }
+      found = describe(overview, true);
+    } catch (BucketException failure) {
+      // Credentials can be limited to one folder.
+      if (failure.status() != 403) {
+        throw failure;
+      }
+      found = "The search for it failed: " + failure.getMessage();
+    }
+    throw new InvalidInputException(
+        "Settings",
+        "CLUSTER_NAME isn't set. Set it to the cluster's folder in the bucket. " + found);
+  }
+
+  private static CatalogConnection open(CommandContext context, Map<String, String> replaced)
+      throws InvalidInputException {
+    Map<String, String> variables = new HashMap<>(context.variables());
+    variables.putAll(replaced);
+    Environment environment = new Environment(variables, new Problems());
+    StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
+    environment.problems().throwIfAny("Settings");
+    requireRegion();
+    return new CatalogConnection(settings, S3Clients.build(settings));
+  }
+
+  /** Whether {@code text} has the form {@code s3://BUCKET/CLUSTER/SNAPSHOT}. */
+  static boolean isAddress(String text) {
+    return text.startsWith(SCHEME);
+  }
+
+  /**
+   * Returns the catalog with a new deadline, because time passes while the user reads a question.
+   */
+  public SnapshotCatalog catalog() {
+    return new SnapshotCatalog(new Bucket(s3, settings, Deadlines.lookUp()));
+  }
+
+  /** Returns the message for a search without results. */
+  public String notFound() throws InterruptedException {
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one. %s"
+        .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
+  }
+
+  /** Names the snapshots of other tools. Returns an empty text if there is nothing to say. */
+  public String describeBucket(boolean withClusters) throws InterruptedException {
+    try {
+      return describe(BucketOverview.read(catalog().bucket()), withClusters);
+    } catch (BucketException limitedToOneFolder) {
+      return "";
+    }
+  }
+
+  private String describe(BucketOverview overview, boolean withClusters) {
+    List<String> lines = new ArrayList<>();
+    if (withClusters) {
+      lines.add(
+          "Clusters in %s: %s"
+              .formatted(
+                  overview.complete() ? "the bucket" : "the bucket's first folders",
+                  overview.clusters().isEmpty() ? "none" : String.join(", ", overview.clusters())));
+    }
+    if (!overview.foreignKeys().isEmpty()) {
+      lines.add("The bucket has snapshots of other tools. To use one, type its address, such as:");
+      overview.foreignKeys().reversed().stream()
+          .limit(MAX_EXAMPLES)
+          .forEach(key -> lines.add("  " + Printable.shellWord(settings.location(key))));
+    }
+    return String.join("\n", lines);
+  }
+
+  /** Returns the snapshot's name from its name, key or address. */
+  public SnapshotName name(String text) throws InvalidInputException {
+    String key = isAddress(text) ? text.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : text;
+    return catalog().name(key).orElseThrow(() -> unknownSnapshot(text));
+  }
+
+  private static InvalidInputException unknownSnapshot(String text) {
+    return new InvalidInputException(
+        "Unknown snapshot '" + text + "'",
+        Files.isDirectory(Path.of(text))
+            ? "it is a folder. Name the file in it"
+            : "it is neither a file nor a snapshot's name, key or address. Use for example 20261122T020000Z, prod/20261122T020000Z.snap or s3://bucket/prod/20261122T020000Z.snap. A snapshot of another tool needs its whole address");
+  }
+
+  @Override
+  public void close() {
+    s3.close();
+  }
+
+  /**
+   * Checks that an AWS Region is set. Lambda always sets one, your computer may not.
+   *
+   * @throws InvalidInputException if there is none
+   */
+  public static void requireRegion() throws InvalidInputException {
+    try {
+      DefaultAwsRegionProviderChain.builder().build().getRegion();
+    } catch (SdkClientException none) {
+      throw new InvalidInputException(
+          "Settings",
+          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the bucket's Region, such as eu-central-1");
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+
+/**
+ * Searches older snapshots for data that a newer one doesn't have. It reads all of them until one
+ * has the data, because the data may have existed only for a short time.
+ */
+public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newestFirst) {
+  private static final int MB = 1_000_000;
+
+  /** Lists the snapshots before one that comes from the bucket. */
+  public static OlderSnapshots before(CommandContext context, String location)
+      throws IOException, InterruptedException {
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      return new OlderSnapshots(
+          context,
+          store.catalog().list().stream()
+              .dropWhile(snapshot -> !location.endsWith("/" + snapshot.name().key()))
+              .skip(1)
+              .toList());
+    }
+  }
+
+  public boolean isEmpty() {
+    return newestFirst.isEmpty();
+  }
+
+  /** Returns their number and size. */
+  public String describe() {
+    long bytes = newestFirst.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
+    return "%d older snapshot%s (%,d MB)"
+        .formatted(newestFirst.size(), newestFirst.size() == 1 ? "" : "s", Math.ceilDiv(bytes, MB));
+  }
+
+  /** Reads a snapshot, and returns whether the search can end. */
+  @FunctionalInterface
+  public interface Reader {
+    boolean read(String key) throws IOException, InterruptedException;
+  }
+
+  /** Reads them from the newest to the oldest, and names those that it skips. */
+  public void search(Reader reader) throws IOException, InterruptedException {
+    for (int i = 0; i < newestFirst.size(); i++) {
+      ListedSnapshot snapshot = newestFirst.get(i);
+      String key = snapshot.name().key();
+      context.note("Searching snapshot %d of %d.".formatted(i + 1, newestFirst.size()));
+      if (snapshot.isArchived()) {
+        context.note("Not searched: %s is archived in S3.".formatted(key));
+      } else if (snapshot.name().beforeRestore()) {
+        // Its values may be the wrong ones that made the restore necessary.
+        context.note(
+            "Not searched: %s was taken just before a restore, so its data may be wrong. To use it anyway, add --snapshot %s"
+                .formatted(key, key));
+      } else if (reader.read(key)) {
+        return;
+      }
+    }
+  }
+}

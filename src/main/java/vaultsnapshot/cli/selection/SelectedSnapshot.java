@@ -1,0 +1,92 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.ArchiveReader;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.stream.CopyingInputStream;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.tasks.BoundedCall;
+
+/**
+ * The snapshot that a command reads: a local file, or one version of an object in S3. Each call of
+ * {@link #open} returns the same bytes or fails.
+ */
+public interface SelectedSnapshot extends AutoCloseable {
+  /** Returns the file's path, or {@code s3://BUCKET/KEY}. */
+  String location();
+
+  /** Returns the name of its cluster's folder in the bucket, or of the file. */
+  String title();
+
+  long sizeBytes();
+
+  /** Returns the time when it was taken, or nothing for a damaged file. */
+  default Optional<Instant> takenAt() throws InterruptedException {
+    try (InputStream in = open(Deadlines.lookUp());
+        ArchiveReader archive = new ArchiveReader(in)) {
+      return Optional.of(archive.time());
+    } catch (IOException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the ID of its cluster, if the object's metadata contains it. */
+  default Optional<String> clusterId() {
+    return Optional.empty();
+  }
+
+  /** Names its cluster, if the object's metadata does. */
+  default Optional<String> cluster() {
+    return Optional.empty();
+  }
+
+  /** Opens the snapshot. The caller closes the stream. */
+  InputStream open(Instant deadline) throws IOException, InterruptedException;
+
+  /**
+   * Checks the complete snapshot and passes its entries to {@code onEntry}.
+   *
+   * @throws vaultsnapshot.core.archive.DamagedArchiveException if it is damaged
+   */
+  default VerifiedSnapshot verify(CommandContext context, BiConsumer<String, byte[]> onEntry)
+      throws IOException, InterruptedException {
+    return read(OutputStream.nullOutputStream(), onEntry, "Verifying", context);
+  }
+
+  /** Like {@link #verify}, and copies the snapshot at the same time. */
+  default VerifiedSnapshot read(
+      OutputStream copy, BiConsumer<String, byte[]> onEntry, String stage, CommandContext context)
+      throws IOException, InterruptedException {
+
+    Instant deadline = Deadlines.transfer();
+    try (ProgressLine progress = new ProgressLine(context);
+        InputStream stream = open(deadline)) {
+      InputStream withProgress =
+          new ProgressInputStream(stream, progress.forStage(stage, sizeBytes()));
+      return BoundedCall.run(
+          () -> ArchiveVerifier.verify(new CopyingInputStream(withProgress, copy), onEntry),
+          deadline,
+          () -> endRead(stream));
+    }
+  }
+
+  private static void endRead(InputStream stream) {
+    try {
+      stream.close();
+    } catch (IOException alreadyBroken) {
+      // The read ends anyway.
+    }
+  }
+
+  @Override
+  void close();
+}

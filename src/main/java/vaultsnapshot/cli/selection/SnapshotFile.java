@@ -1,0 +1,54 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.archive.RepackedFile;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** A snapshot in a local file. */
+public record SnapshotFile(Path path, long sizeBytes, FileTime modified)
+    implements SelectedSnapshot {
+  /** Returns the file that {@code argument} names, if there is one. */
+  public static Optional<Path> find(String argument) {
+    return CatalogConnection.isAddress(argument)
+        ? Optional.empty()
+        : Optional.of(Path.of(argument)).filter(Files::isRegularFile);
+  }
+
+  public static SnapshotFile select(Path path) throws IOException {
+    Optional<String> advice = RepackedFile.advice(path);
+    if (advice.isPresent()) {
+      throw new ExplainedException(path + " " + advice.get());
+    }
+    return new SnapshotFile(path, Files.size(path), Files.getLastModifiedTime(path));
+  }
+
+  @Override
+  public String location() {
+    return path.toString();
+  }
+
+  @Override
+  public String title() {
+    return path.getFileName().toString();
+  }
+
+  @Override
+  public InputStream open(Instant deadline) throws IOException {
+    if (Files.size(path) != sizeBytes || !Files.getLastModifiedTime(path).equals(modified)) {
+      throw new ExplainedException(
+          path + " changed while this command ran. Run the command again.");
+    }
+    return Files.newInputStream(path);
+  }
+
+  @Override
+  public void close() {
+    // The callers of open() close their streams.
+  }
+}

@@ -1,0 +1,97 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.core.archive.RepackedFile;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Printable;
+
+/** One version of a snapshot in S3. */
+public record SnapshotInBucket(CatalogConnection store, BucketObject version)
+    implements SelectedSnapshot {
+  /** Selects the current version. */
+  public static SnapshotInBucket select(CatalogConnection store, String key)
+      throws IOException, InterruptedException {
+    Optional<BucketObject> version = store.catalog().bucket().head(key);
+    if (version.isEmpty()) {
+      throw new ExplainedException(
+          "%s doesn't exist. To see all snapshots, run 'vault-snapshot list'."
+              .formatted(store.settings().location(key)));
+    }
+    return new SnapshotInBucket(store, version.get());
+  }
+
+  /** Selects a snapshot that another tool has stored, and may have packed. */
+  static SnapshotInBucket selectForeign(CatalogConnection store, String key)
+      throws IOException, InterruptedException {
+    SnapshotInBucket snapshot = select(store, key);
+    Optional<String> advice = RepackedFile.advice(snapshot.open(Deadlines.lookUp()), "packed.snap");
+    if (advice.isPresent()) {
+      throw new ExplainedException(
+          "Vault can't read this file until you repair it. First download it:\n  aws s3 cp %s packed.snap\nThe file %s"
+              .formatted(Printable.shellWord(snapshot.location()), advice.get()));
+    }
+    return snapshot;
+  }
+
+  @Override
+  public String location() {
+    return store.settings().location(version.key());
+  }
+
+  @Override
+  public String title() {
+    return name().map(SnapshotName::cluster).orElse(version.key());
+  }
+
+  @Override
+  public long sizeBytes() {
+    return version.sizeBytes();
+  }
+
+  @Override
+  public Optional<Instant> takenAt() throws InterruptedException {
+    Optional<Instant> stored = name().map(name -> ObjectMetadata.takenAt(name, version));
+    return stored.isPresent() ? stored : SelectedSnapshot.super.takenAt();
+  }
+
+  /** Snapshots of other tools have none. */
+  private Optional<SnapshotName> name() {
+    return SnapshotName.parse(store.settings().cluster(), version.key());
+  }
+
+  @Override
+  public Optional<String> clusterId() {
+    return version.clusterId();
+  }
+
+  @Override
+  public Optional<String> cluster() {
+    return clusterId().map(_ -> ObjectMetadata.describeCluster(version));
+  }
+
+  @Override
+  public InputStream open(Instant deadline) throws IOException, InterruptedException {
+    if (!version.isReadable()) {
+      throw new ExplainedException(
+          "%s can't be read, because it is archived in %s. Run the command below and wait until S3 has restored the object, which takes up to 12 hours. Then try again.\n  aws s3api restore-object --bucket %s --key %s --restore-request Days=7"
+              .formatted(
+                  location(),
+                  version.storageClass(),
+                  version.bucket(),
+                  Printable.shellWord(store.settings().fullKey(version.key()))));
+    }
+    return store.catalog().until(deadline).open(version);
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,55 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.NewestSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Finds the snapshot that an argument selects. */
+public final class SnapshotSelector {
+  /** The help of the argument. */
+  public static final String DESCRIPTION =
+      "Use 'newest', a file, a snapshot's key, or a UTC date or time. 2026-11-22 or 2026-11-22T14:00:00Z selects the last one up to then, without the backups that 'restore' takes.";
+
+  public static final String NEWEST = "newest";
+
+  private SnapshotSelector() {}
+
+  /** Selects a snapshot. The caller closes it. */
+  public static SelectedSnapshot select(CommandContext context, String argument)
+      throws IOException, InterruptedException {
+    Optional<Path> file = SnapshotFile.find(argument);
+    if (file.isPresent()) {
+      return SnapshotFile.select(file.get());
+    }
+    CatalogConnection store = CatalogConnection.openFor(context, argument);
+    Optional<String> foreign = CatalogConnection.foreignKey(argument);
+    return foreign.isPresent()
+        ? SnapshotInBucket.selectForeign(store, foreign.get())
+        : SnapshotInBucket.select(store, name(context, store, argument).key());
+  }
+
+  /** Returns the name of the snapshot in {@code store} that {@code argument} selects. */
+  public static SnapshotName name(CommandContext context, CatalogConnection store, String argument)
+      throws IOException, InterruptedException {
+    Optional<Instant> until = until(argument);
+    if (until.isEmpty()) {
+      return store.name(argument);
+    }
+    Optional<SnapshotName> newest =
+        new NewestSnapshot(store.catalog(), context::note).find(until.get());
+    if (newest.isEmpty()) {
+      throw new ExplainedException(store.notFound());
+    }
+    return newest.get();
+  }
+
+  /** Returns up to when {@code argument} selects the newest data; empty if it names a snapshot. */
+  public static Optional<Instant> until(String argument) {
+    return argument.equals(NEWEST) ? Optional.of(Instant.MAX) : TimeConverter.endOf(argument);
+  }
+}

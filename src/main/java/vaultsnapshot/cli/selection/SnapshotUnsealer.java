@@ -1,0 +1,118 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.StandardInput;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.contents.EnteredKeys;
+import vaultsnapshot.recovery.contents.KmsSealKey;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.contents.WrongKeyException;
+
+/** Decrypts a snapshot with the keys that unseal its cluster. */
+public final class SnapshotUnsealer {
+  /** Asks for the keys of the cluster whose data is replaced, not for those of the snapshot. */
+  public static final String OWN_KEY = "the cluster's own unseal key";
+
+  private SnapshotUnsealer() {}
+
+  /** Decrypts a snapshot. The caller closes it. */
+  public static OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    return unseal(context, snapshot, "unseal key", List.of());
+  }
+
+  /**
+   * Decrypts a snapshot. The caller closes it.
+   *
+   * @param keyName what to ask for, such as {@code unseal key}
+   * @param known the keys that opened another snapshot. They are tried first
+   */
+  public static OpenSnapshot unseal(
+      CommandContext context, SealedSnapshot snapshot, String keyName, List<byte[]> known)
+      throws IOException, InterruptedException {
+    if (!known.isEmpty()) {
+      try {
+        return snapshot.unseal(known);
+      } catch (WrongKeyException otherKeys) {
+        // The user enters them.
+      }
+    }
+    return switch (snapshot.sealType()) {
+      case "shamir", "static" -> unsealWithEnteredKeys(context, snapshot, keyName);
+      case "awskms" -> snapshot.unseal(new KmsSealKey(context.err()));
+      default ->
+          throw new ExplainedException(
+              "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
+                  .formatted(snapshot.sealType()));
+    };
+  }
+
+  private static OpenSnapshot unsealWithEnteredKeys(
+      CommandContext context, SealedSnapshot snapshot, String keyName)
+      throws IOException, InterruptedException {
+    boolean terminal = StandardInput.hide();
+    boolean interrupted = false;
+    try (EnteredKeys keys = new EnteredKeys(snapshot)) {
+      String unreadable = "";
+      for (int line = 1; true; line++) {
+        String name = keys.next(keyName);
+        if (terminal) {
+          context.err().print("Enter " + name + " (hidden): ");
+          context.err().flush();
+        }
+        byte[] text =
+            StandardInput.readText(context.in(), name + ", each on its own line" + unreadable);
+        if (terminal) {
+          context.err().println();
+        }
+        boolean blank = isBlank(text);
+        Optional<String> problem = keys.add(text);
+        if (problem.isPresent()) {
+          if (!blank) {
+            unreadable =
+                ". Line %d contains no new unseal key. %s"
+                    .formatted(line, problem.get().replaceFirst("[.]$", ""));
+          }
+          if (terminal) {
+            context.note("This can't be used as the next key. " + problem.get());
+          }
+        } else if (keys.areEnough()) {
+          try {
+            return keys.open();
+          } catch (WrongKeyException wrong) {
+            String message =
+                keyName.equals(OWN_KEY)
+                    ? "These aren't the cluster's present unseal keys. Check for typing errors."
+                    : wrong.getMessage();
+            if (!terminal) {
+              throw new ExplainedException(
+                  message.replaceFirst("[.]$", "") + unreadable + ".", wrong);
+            }
+            context.note(message);
+          }
+        }
+      }
+    } catch (InterruptedException interruption) {
+      interrupted = true;
+      throw interruption;
+    } finally {
+      if (terminal) {
+        // After Ctrl-C, a thread still waits for a line, and no other program could read before it.
+        if (!interrupted) {
+          StandardInput.discardUnread();
+        }
+        StandardInput.show();
+      }
+    }
+  }
+
+  /** Returns whether the line is empty or has only blanks, a byte order mark or the like. */
+  private static boolean isBlank(byte[] line) {
+    return IntStream.range(0, line.length).allMatch(i -> line[i] <= ' ');
+  }
+}

@@ -1,0 +1,84 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+
+/** A verified copy of a snapshot in a temporary file. Closing it deletes the file. */
+public final class TemporarySnapshot implements AutoCloseable {
+  private final StagedFile file;
+  private final SelectedSnapshot original;
+  private final ProgressLine progress;
+
+  /** Whether counted entries show the progress instead of bytes. */
+  private boolean counts;
+
+  private TemporarySnapshot(StagedFile file, SelectedSnapshot original, ProgressLine progress) {
+    this.file = file;
+    this.original = original;
+    this.progress = progress;
+  }
+
+  /** Copies and verifies the snapshot that {@code argument} selects. */
+  public static TemporarySnapshot fetch(CommandContext context, String argument)
+      throws IOException, InterruptedException {
+    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
+      context.note("Snapshot: " + selected.location());
+      return copy(context, selected);
+    }
+  }
+
+  /** Copies and verifies a snapshot. */
+  public static TemporarySnapshot copy(CommandContext context, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    StagedFile file = StagedFile.createIn(context.temporaryFolder());
+    try {
+      file.requireSpace(selected.sizeBytes());
+      selected.read(file, (_, _) -> {}, "Reading", context);
+      return new TemporarySnapshot(file, selected, new ProgressLine(context));
+    } catch (IOException | InterruptedException failure) {
+      file.close();
+      throw failure;
+    }
+  }
+
+  /** Returns the path or address of the original. */
+  public String location() {
+    return original.location();
+  }
+
+  /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */
+  public boolean isFrom(Optional<String> cluster) {
+    return cluster.isPresent() && cluster.equals(original.clusterId());
+  }
+
+  /** Reads the snapshot. Each later pass over it shows its progress too. */
+  public SealedSnapshot read() throws IOException {
+    return new SealedSnapshot(
+        () -> counts ? file.open() : progress.follow(file.open(), "Reading", original.sizeBytes()));
+  }
+
+  /**
+   * Shows the progress of work for which reading the snapshot takes only a small part of the time.
+   *
+   * @return receives how many entries are done
+   */
+  public IntConsumer count(String stage, Optional<Integer> total) {
+    counts = true;
+    return done -> progress.count(stage, done, total);
+  }
+
+  /** Removes the progress from the terminal. */
+  public void endCount() {
+    progress.clear();
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,135 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Optional;
+import vaultsnapshot.core.backup.ProgressListener;
+import vaultsnapshot.core.stream.ProgressInputStream;
+
+/**
+ * Prints the progress of long steps to standard error. On a terminal it updates one line every
+ * second. Otherwise it prints a new line every 30 seconds.
+ */
+public final class ProgressLine implements ProgressListener, AutoCloseable {
+  private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FILE_INTERVAL = Duration.ofSeconds(30);
+  private static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
+  private static final double MB = 1_000_000;
+
+  private final PrintStream err;
+  private final boolean terminal;
+  private final InstantSource clock;
+
+  private Instant stageStart = Instant.EPOCH;
+  private Instant lastPrint = Instant.EPOCH;
+  private boolean visible;
+
+  public ProgressLine(CommandContext context) {
+    this.err = context.err();
+    this.terminal = context.terminal();
+    this.clock = context.clock();
+  }
+
+  @Override
+  public synchronized void reached(String stage, long bytes, Optional<Long> sizeBytes) {
+    Instant now = clock.instant();
+    if (bytes == 0) {
+      clear();
+      stageStart = now;
+      lastPrint = now;
+      return;
+    }
+    if (isDue(now)) {
+      print(stage + ": " + describe(bytes, sizeBytes, Duration.between(stageStart, now)));
+    }
+  }
+
+  /** Shows how many entries are done. */
+  public synchronized void count(String stage, int done, Optional<Integer> total) {
+    if (isDue(clock.instant())) {
+      print("%s: %d%s entries".formatted(stage, done, total.map(all -> " of " + all).orElse("")));
+    }
+  }
+
+  private boolean isDue(Instant now) {
+    Duration interval = terminal ? TERMINAL_INTERVAL : FILE_INTERVAL;
+    boolean due = Duration.between(lastPrint, now).compareTo(interval) >= 0;
+    lastPrint = due ? now : lastPrint;
+    return due;
+  }
+
+  private void print(String line) {
+    if (terminal) {
+      err.writeBytes(CLEAR_LINE);
+      err.print(line);
+      visible = true;
+    } else {
+      err.println(line);
+    }
+    err.flush();
+  }
+
+  /** Returns a stream that shows how much of it was read. Closing it closes {@code in}. */
+  public InputStream follow(InputStream in, String stage, long sizeBytes) {
+    return new FilterInputStream(new ProgressInputStream(in, forStage(stage, sizeBytes))) {
+      @Override
+      public void close() throws IOException {
+        clear();
+        in.close();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    clear();
+  }
+
+  /** Removes the line from the terminal. */
+  public synchronized void clear() {
+    if (visible) {
+      err.writeBytes(CLEAR_LINE);
+      err.flush();
+      visible = false;
+    }
+  }
+
+  /** Returns a stream to standard error that removes the progress line before it prints. */
+  public PrintStream logStream() {
+    return new PrintStream(
+        new FilterOutputStream(err) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            clear();
+            out.write(bytes, offset, length);
+          }
+        },
+        true,
+        StandardCharsets.UTF_8);
+  }
+
+  private static String describe(long bytes, Optional<Long> sizeBytes, Duration elapsed) {
+    double rate = bytes / Math.max(elapsed.toMillis() / 1000.0, 0.001);
+    String speed = String.format(Locale.ROOT, "%.1f MB/s", rate / MB);
+    if (sizeBytes.isEmpty()) {
+      return Math.round(bytes / MB) + " MB, " + speed;
+    }
+    long size = sizeBytes.get();
+    long percent = size == 0 ? 100 : bytes * 100 / size;
+    String left = format(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)));
+    return "%s of %s MB (%s %%), %s, %s left"
+        .formatted(Math.round(bytes / MB), Math.round(size / MB), percent, speed, left);
+  }
+
+  private static String format(long seconds) {
+    return seconds < 60 ? seconds + " s" : seconds / 60 + " min " + seconds % 60 + " s";
+  }
+}

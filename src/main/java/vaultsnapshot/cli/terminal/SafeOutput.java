@@ -1,0 +1,33 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * Prints text without control characters, because some of it comes from servers and snapshots. Only
+ * {@link #writeBytes} writes them.
+ */
+public final class SafeOutput extends PrintStream {
+  public SafeOutput(OutputStream out) {
+    super(out, true, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns whether standard output is a terminal. Java only knows if standard input is one too.
+   */
+  public static boolean isTerminal() throws IOException, InterruptedException {
+    ProcessBuilder test =
+        new ProcessBuilder("sh", "-c", "test -t 1").redirectOutput(ProcessBuilder.Redirect.INHERIT);
+    test.environment().clear();
+    return test.start().waitFor() == 0;
+  }
+
+  @Override
+  public void print(@Nullable String text) {
+    super.print(Printable.lines(String.valueOf(text)));
+  }
+}

@@ -1,9 +1,0 @@
-package vaultsnapshot.config;
-
-/** The two tasks of the audit function. */
-public enum AuditAction {
-  /** Report the age of the newest snapshot. */
-  AGE,
-  /** Check all snapshots and the bucket's settings, and read some snapshots back. */
-  AUDIT
-}

@@ -1,0 +1,64 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Verifies a snapshot archive while it streams. */
+public final class ArchiveVerifier {
+  private static final int MAX_UNKNOWN_CONTENT = 20;
+
+  private ArchiveVerifier() {}
+
+  /**
+   * Reads and verifies an archive to its end. Doesn't close the stream.
+   *
+   * @throws DamagedArchiveException if the archive is damaged
+   */
+  public static VerifiedSnapshot verify(InputStream archive) throws IOException {
+    return verify(archive, Optional.empty());
+  }
+
+  /**
+   * Verifies an archive, and passes on its entries in the order of their keys. Use them only after
+   * this method has returned, because a damaged archive can contain anything.
+   *
+   * @param onEntry receives the key and value of each entry, cut off after 4 KiB
+   */
+  public static VerifiedSnapshot verify(InputStream archive, BiConsumer<String, byte[]> onEntry)
+      throws IOException {
+    return verify(archive, Optional.of(onEntry));
+  }
+
+  private static VerifiedSnapshot verify(
+      InputStream archive, Optional<BiConsumer<String, byte[]>> onEntry) throws IOException {
+    CompressedBytes compressed = new CompressedBytes(archive);
+    try (ArchiveReader reader = new ArchiveReader(compressed)) {
+      long entries = reader.countEntries(onEntry);
+      byte[] sums = reader.readSums();
+      // The verifier can't check the content, because only the cluster's seal decrypts it.
+      if (reader.readSealedSums().length == 0) {
+        throw new DamagedArchiveException(
+            "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
+      }
+      TarReader members = reader.finishMembers();
+      List<String> unknown = new ArrayList<>(members.unknown());
+      unknown.addAll(Sha256Sums.verify(sums, members.sha256()));
+      reader.finish();
+      if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {
+        unknown.add("meta.json Version " + reader.meta().version());
+      }
+      return new VerifiedSnapshot(
+          compressed.sizeBytes(),
+          compressed.sha256(),
+          compressed.crc32c(),
+          reader.meta(),
+          entries,
+          reader.lasting(),
+          unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList());
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package vaultsnapshot.core.archive;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.function.UnaryOperator;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+
+/** Writes the archive of a snapshot, with the same members as Vault and OpenBao. */
+public final class ArchiveWriter {
+  private static final int BLOCK_BYTES = 512;
+
+  /** The largest size that fits in a header as octal digits. */
+  private static final long MAX_OCTAL = 0_77777777777L;
+
+  private ArchiveWriter() {}
+
+  /** Writes the database entries. */
+  @FunctionalInterface
+  public interface State {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /**
+   * Writes an archive and leaves {@code out} open.
+   *
+   * @param meta the text of meta.json, whose Size must be {@code stateBytes}
+   * @param seal encrypts the text of SHA256SUMS
+   */
+  public static void write(
+      OutputStream out, String meta, long stateBytes, State state, UnaryOperator<byte[]> seal)
+      throws IOException {
+    // Most entries are encrypted, so compressing them only takes time.
+    GZIPOutputStream gzip =
+        new GZIPOutputStream(out, 1 << 16) {
+          {
+            def.setLevel(Deflater.NO_COMPRESSION);
+          }
+        };
+
+    byte[] metaBytes = meta.getBytes(StandardCharsets.UTF_8);
+    String metaHash =
+        member(gzip, "meta.json", metaBytes.length, member -> member.write(metaBytes));
+    String stateHash = member(gzip, "state.bin", stateBytes, state);
+    byte[] sums =
+        (metaHash + "  meta.json\n" + stateHash + "  state.bin\n")
+            .getBytes(StandardCharsets.US_ASCII);
+    byte[] sealed = seal.apply(sums);
+    member(gzip, "SHA256SUMS", sums.length, member -> member.write(sums));
+    member(gzip, "SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
+    gzip.write(new byte[2 * BLOCK_BYTES]);
+    gzip.finish();
+  }
+
+  /** Writes a member and returns its SHA-256. */
+  private static String member(OutputStream out, String name, long sizeBytes, State content)
+      throws IOException {
+    out.write(header(name, sizeBytes));
+    MessageDigest sha256 = Sha256.newDigest();
+    // Entries are small, and each write to the digest and to gzip calls native code.
+    OutputStream buffered = new BufferedOutputStream(new DigestOutputStream(out, sha256), 1 << 16);
+    content.writeTo(buffered);
+    buffered.flush();
+    out.write(new byte[(int) (-sizeBytes & (BLOCK_BYTES - 1))]);
+    return HexFormat.of().formatHex(sha256.digest());
+  }
+
+  private static byte[] header(String name, long sizeBytes) {
+    ByteBuffer header = ByteBuffer.allocate(BLOCK_BYTES);
+    put(header, 0, name);
+    put(header, 100, "0000600\0");
+    put(header, 108, "0000000\0");
+    put(header, 116, "0000000\0");
+    if (sizeBytes <= MAX_OCTAL) {
+      put(header, 124, "%011o\0".formatted(sizeBytes));
+    } else {
+      // The first bit marks a binary number.
+      header.put(124, (byte) 0x80).putLong(128, sizeBytes);
+    }
+    put(header, 136, "%011o\0".formatted(System.currentTimeMillis() / 1000));
+    put(header, 148, "        ");
+    put(header, 156, "0");
+    put(header, 257, "ustar\00000");
+    int checksum = 0;
+    for (byte value : header.array()) {
+      checksum += value & 0xff;
+    }
+    put(header, 148, "%06o\0 ".formatted(checksum));
+    return header.array();
+  }
+
+  private static void put(ByteBuffer header, int offset, String text) {
+    header.put(offset, text.getBytes(StandardCharsets.US_ASCII));
+  }
+}

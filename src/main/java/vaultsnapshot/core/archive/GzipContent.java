@@ -1,0 +1,135 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+import java.util.zip.CRC32;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+
+/**
+ * Decompresses an archive that is exactly one gzip member (RFC 1952).
+ *
+ * <p>{@link java.util.zip.GZIPInputStream} also accepts several members, and ignores bytes after
+ * the last.
+ */
+final class GzipContent implements AutoCloseable {
+  private static final int WINDOW_BYTES = 64 << 10;
+
+  private final CompressedBytes compressed;
+  private final Inflater inflater = new Inflater(true);
+  private final CRC32 crc = new CRC32();
+  private final byte[] window = new byte[WINDOW_BYTES];
+  private int position;
+  private int limit;
+  private long sizeBytes;
+
+  private GzipContent(CompressedBytes compressed) {
+    this.compressed = compressed;
+  }
+
+  /** Reads the gzip header. */
+  static GzipContent open(CompressedBytes compressed) throws IOException {
+    GzipHeader.skip(compressed);
+    return new GzipContent(compressed);
+  }
+
+  /** Names the part of the archive that is read next, for error messages. */
+  void setPart(String part) {
+    compressed.setPart(part);
+  }
+
+  /** Returns the array that {@link #take} reads into. */
+  byte[] window() {
+    return window;
+  }
+
+  boolean atEnd() throws IOException {
+    return position == limit && !refill();
+  }
+
+  /**
+   * Reads between 1 and {@code max} bytes. Until the next call, they are in {@link #window()} and
+   * end at {@link #position()}.
+   *
+   * @return the number of bytes
+   * @throws DamagedArchiveException at the end of the content
+   */
+  int take(long max) throws IOException {
+    if (atEnd()) {
+      throw new DamagedArchiveException(
+          "its content ended early, in %s, because the server stopped writing it. The server's log says why"
+              .formatted(compressed.part()));
+    }
+    int taken = (int) Math.min(max, limit - position);
+    position += taken;
+    return taken;
+  }
+
+  int position() {
+    return position;
+  }
+
+  /**
+   * Fills {@code block} with the next bytes.
+   *
+   * @throws DamagedArchiveException if there are too few
+   */
+  void fill(byte[] block) throws IOException {
+    for (int filled = 0; filled < block.length; ) {
+      int taken = take(block.length - filled);
+      System.arraycopy(window, position - taken, block, filled, taken);
+      filled += taken;
+    }
+  }
+
+  /** Checks the gzip trailer, and that nothing follows it. Call it at the end of the content. */
+  void finish() throws IOException {
+    setPart("the gzip trailer");
+    compressed.unread(inflater.getRemaining());
+    checkTrailerField("CRC-32", crc.getValue());
+    checkTrailerField("size modulo 2^32", sizeBytes & 0xffff_ffffL);
+    if (compressed.read() >= 0) {
+      throw new DamagedArchiveException("more bytes follow the gzip trailer");
+    }
+  }
+
+  @Override
+  public void close() {
+    inflater.end();
+  }
+
+  private boolean refill() throws IOException {
+    position = 0;
+    limit = 0;
+    while (limit == 0 && !inflater.finished()) {
+      if (inflater.needsInput()) {
+        compressed.feed(inflater);
+      }
+      limit = inflate();
+    }
+    crc.update(window, 0, limit);
+    sizeBytes += limit;
+    return limit > 0;
+  }
+
+  private int inflate() throws DamagedArchiveException {
+    try {
+      return inflater.inflate(window);
+    } catch (DataFormatException damaged) {
+      throw new DamagedArchiveException(
+          "the compressed data of %s is invalid (%s)"
+              .formatted(compressed.part(), damaged.getMessage()));
+    }
+  }
+
+  private void checkTrailerField(String name, long actual) throws IOException {
+    long expected = 0;
+    for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+      expected |= (long) compressed.readRequired() << shift;
+    }
+    if (actual != expected) {
+      throw new DamagedArchiveException(
+          "the %s of its content is %08x, but the gzip trailer says %08x"
+              .formatted(name, actual, expected));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+
+/** Skips the header of a gzip member (RFC 1952, section 2.3). */
+final class GzipHeader {
+  private static final int DEFLATE = 8;
+
+  private static final int HEADER_CRC = 1 << 1;
+  private static final int EXTRA = 1 << 2;
+  private static final int NAME = 1 << 3;
+  private static final int COMMENT = 1 << 4;
+
+  /** The fields MTIME, XFL and OS. */
+  private static final int IGNORED_BYTES = 6;
+
+  /** Vault restores with Go's gzip reader, which accepts texts of up to 511 bytes. */
+  private static final int MAX_TEXT_BYTES = 511;
+
+  private GzipHeader() {}
+
+  static void skip(CompressedBytes bytes) throws IOException {
+    skipMagicNumber(bytes);
+    int method = bytes.readRequired();
+    if (method != DEFLATE) {
+      throw new DamagedArchiveException("its gzip compression method is " + method + ", not 8");
+    }
+    int flags = bytes.readRequired();
+    skipBytes(bytes, IGNORED_BYTES);
+    if ((flags & EXTRA) != 0) {
+      skipBytes(bytes, bytes.readRequired() | bytes.readRequired() << 8);
+    }
+    if ((flags & NAME) != 0) {
+      skipText(bytes);
+    }
+    if ((flags & COMMENT) != 0) {
+      skipText(bytes);
+    }
+    if ((flags & HEADER_CRC) != 0) {
+      skipBytes(bytes, 2);
+    }
+  }
+
+  private static void skipMagicNumber(CompressedBytes bytes) throws IOException {
+    int first = bytes.read();
+    if (first < 0) {
+      throw new DamagedArchiveException("it is empty. The server or the connection sent no data");
+    }
+    int second = bytes.readRequired();
+    if (first != 0x1f || second != 0x8b) {
+      throw new DamagedArchiveException(
+          "it begins with the bytes %02x %02x instead of 1f 8b. %s"
+              .formatted(first, second, describe(first)));
+    }
+  }
+
+  private static String describe(int first) {
+    return switch (first) {
+      case '{' -> "It looks like JSON, such as an error message from the server or a proxy";
+      case '<' -> "It looks like HTML or XML, such as a page from a proxy or load balancer";
+      default -> "It isn't a gzip archive";
+    };
+  }
+
+  private static void skipText(CompressedBytes bytes) throws IOException {
+    for (int length = 0; bytes.readRequired() != 0; length++) {
+      if (length == MAX_TEXT_BYTES) {
+        throw new DamagedArchiveException(
+            "the name or comment in its gzip header is longer than " + MAX_TEXT_BYTES + " bytes");
+      }
+    }
+  }
+
+  private static void skipBytes(CompressedBytes bytes, int count) throws IOException {
+    for (int skipped = 0; skipped < count; skipped++) {
+      bytes.readRequired();
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package vaultsnapshot.core.archive;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** Creates SHA-256 digests. */
+public final class Sha256 {
+  private Sha256() {}
+
+  public static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("Every Java platform has SHA-256", impossible);
+    }
+  }
+
+  /** Returns the HMAC-SHA256 of a message. */
+  public static byte[] hmac(byte[] key, byte[] message) {
+    try {
+      Mac hmac = Mac.getInstance("HmacSHA256");
+      hmac.init(new SecretKeySpec(key, "HmacSHA256"));
+      return hmac.doFinal(message);
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has HMAC-SHA256", impossible);
+    }
+  }
+}

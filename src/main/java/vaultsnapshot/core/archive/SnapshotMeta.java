@@ -1,0 +1,54 @@
+package vaultsnapshot.core.archive;
+
+import com.google.gson.JsonObject;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * The content of {@code meta.json}, which the Raft library calls SnapshotMeta.
+ *
+ * @param version the version of the format
+ * @param id the server's name for the snapshot; a restore ignores it
+ * @param index the index of the last Raft log entry in the snapshot, at least 1
+ * @param term the Raft term of that entry, at least 1
+ * @param stateSizeBytes the size of {@code state.bin}
+ * @param nodes the host and port of each member of the cluster, for traffic between nodes
+ */
+public record SnapshotMeta(
+    long version, String id, long index, long term, long stateSizeBytes, Set<String> nodes) {
+  /** The only version that Vault and OpenBao have ever written. */
+  static final long KNOWN_VERSION = 1;
+
+  /**
+   * Parses the member.
+   *
+   * @throws DamagedArchiveException if it isn't JSON, or a field is missing or out of range
+   */
+  static SnapshotMeta parse(String text) throws DamagedArchiveException {
+    JsonObject json =
+        Json.object(text)
+            .orElseThrow(() -> new DamagedArchiveException("meta.json isn't a JSON object"));
+    return new SnapshotMeta(
+        number(json, "Version"),
+        Json.line(json, "ID")
+            .orElseThrow(() -> new DamagedArchiveException("ID in meta.json isn't a text")),
+        number(json, "Index"),
+        number(json, "Term"),
+        number(json, "Size"),
+        nodes(json));
+  }
+
+  private static Set<String> nodes(JsonObject json) {
+    return Json.objects(Json.objectOrEmpty(json, "Configuration"), "Servers").stream()
+        .flatMap(server -> Json.line(server, "Address").stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static long number(JsonObject json, String name) throws DamagedArchiveException {
+    return Json.wholeNumber(json, name)
+        .filter(number -> number >= 1)
+        .orElseThrow(() ->
+            new DamagedArchiveException(name + " in meta.json isn't a positive whole number"));
+  }
+}

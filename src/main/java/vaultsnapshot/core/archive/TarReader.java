@@ -1,0 +1,197 @@
+package vaultsnapshot.core.archive;
+
+import static vaultsnapshot.core.archive.TarHeader.BLOCK_BYTES;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the members of a snapshot's tar archive and computes their SHA-256. */
+final class TarReader {
+  /**
+   * Vault and OpenBao refuse to restore a snapshot if a member other than state.bin has 8 KiB or
+   * more ("possible truncation", copyEOFOrN in archive.go of hashicorp/raft-snapshot).
+   */
+  private static final long MAX_SMALL_MEMBER_BYTES = (8 << 10) - 1;
+
+  /** Limits the names and hashes in memory. */
+  private static final int MAX_MEMBERS = 100;
+
+  /** Tar writers fill their last record, by default 10 KiB, with zeros. */
+  private static final long MAX_ZEROS_AFTER_END_BYTES = 64 << 10;
+
+  /** Go's tar writer uses pax records for sizes of 8 GiB and more, and for long names. */
+  private static final Pattern PAX_RECORD =
+      Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
+
+  /** All of these are required. {@link #unknown} reports other members. */
+  static final List<String> KNOWN =
+      List.of(
+          ArchiveReader.META, ArchiveReader.STATE, ArchiveReader.SUMS, ArchiveReader.SEALED_SUMS);
+
+  private static final String END = "the tar end marker";
+
+  private final GzipContent content;
+  private final Map<String, String> sha256 = new LinkedHashMap<>();
+  private Instant time = Instant.EPOCH;
+
+  TarReader(GzipContent content) {
+    this.content = content;
+  }
+
+  /**
+   * Skips unknown members and opens the next known one, which must be {@code name}. Read it to its
+   * end, then call {@link #close}.
+   */
+  MemberContent open(String name) throws IOException {
+    content.setPart(name);
+    TarHeader header =
+        nextKnown(name)
+            .orElseThrow(() ->
+                new DamagedArchiveException(
+                    "%s is missing, because the server stopped writing the snapshot. The server's log says why"
+                        .formatted(name)));
+    if (!header.name().equals(name)) {
+      throw new DamagedArchiveException("expected " + name + ", got " + header.name());
+    }
+    if (header.type() != TarHeader.REGULAR) {
+      throw new DamagedArchiveException(name + " isn't a regular file");
+    }
+    time = header.time();
+    return new MemberContent(content, header.sizeBytes());
+  }
+
+  /** Returns when the last opened member was written, rounded to seconds. */
+  Instant time() {
+    return time;
+  }
+
+  /** Reads the next known member, which must be {@code name}, into memory. */
+  byte[] readSmall(String name) throws IOException {
+    MemberContent member = open(name);
+    byte[] bytes = readSmall(member, name);
+    close(member, name);
+    return bytes;
+  }
+
+  /** Saves the member's hash and skips the zeros that fill its last block. */
+  void close(MemberContent member, String name) throws IOException {
+    skipPadding(member, name);
+    if (sha256.put(name, member.sha256()) != null) {
+      throw new DamagedArchiveException("it contains the file '" + printable(name) + "' twice");
+    }
+    if (sha256.size() > MAX_MEMBERS) {
+      throw new DamagedArchiveException("it contains more than " + MAX_MEMBERS + " files");
+    }
+  }
+
+  /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
+  void finish() throws IOException {
+    content.setPart(END);
+    Optional<TarHeader> known = nextKnown(END);
+    if (known.isPresent()) {
+      throw new DamagedArchiveException("it contains the file '" + known.get().name() + "' twice");
+    }
+    long zeros = 0;
+    do {
+      if (!TarHeader.isZero(nextBlock())) {
+        throw new DamagedArchiveException("there is data after its tar end marker");
+      }
+      zeros += BLOCK_BYTES;
+    } while (!content.atEnd() && zeros <= MAX_ZEROS_AFTER_END_BYTES);
+    if (!content.atEnd()) {
+      throw new DamagedArchiveException(
+          "more than " + MAX_ZEROS_AFTER_END_BYTES + " zeros follow its tar end marker");
+    }
+  }
+
+  /** Returns the SHA-256 of each member by its name. */
+  Map<String, String> sha256() {
+    return sha256;
+  }
+
+  /** Returns a description of each unknown member. */
+  List<String> unknown() {
+    return sha256.keySet().stream()
+        .filter(name -> !KNOWN.contains(name))
+        .map(name -> "member " + printable(name))
+        .toList();
+  }
+
+  /** Shortens a name and replaces unprintable characters, for messages. */
+  static String printable(String name) {
+    String visible = name.replaceAll("[^\\x21-\\x7e]", "?");
+    return visible.length() <= 40 ? visible : visible.substring(0, 40) + "...";
+  }
+
+  /** Skips unknown members. Returns nothing at the end of the archive. */
+  private Optional<TarHeader> nextKnown(String part) throws IOException {
+    for (byte[] block = nextBlock(); !TarHeader.isZero(block); block = nextBlock()) {
+      TarHeader header = TarHeader.parse(block, part);
+      if (header.type() == TarHeader.PAX) {
+        MemberContent records = new MemberContent(content, header.sizeBytes());
+        byte[] bytes = readSmall(records, "the pax header");
+        skipPadding(records, "the pax header");
+        header = withPaxRecords(TarHeader.parse(nextBlock(), part), bytes);
+      }
+      if (KNOWN.contains(header.name())) {
+        return Optional.of(header);
+      }
+      MemberContent unknown = new MemberContent(content, header.sizeBytes());
+      unknown.skip(unknown.remaining());
+      close(unknown, header.name());
+    }
+    return Optional.empty();
+  }
+
+  private static TarHeader withPaxRecords(TarHeader header, byte[] records)
+      throws DamagedArchiveException {
+    String name = header.name();
+    long sizeBytes = header.sizeBytes();
+    Matcher record = PAX_RECORD.matcher(new String(records, StandardCharsets.UTF_8));
+    while (record.find()) {
+      if (record.group(1).equals("path")) {
+        name = record.group(2);
+      } else if (record.group(1).equals("size")) {
+        sizeBytes = size(record.group(2));
+      }
+    }
+    return new TarHeader(name, header.type(), sizeBytes, header.time());
+  }
+
+  private static long size(String digits) throws DamagedArchiveException {
+    if (!digits.matches("\\d{1,18}")) {
+      throw new DamagedArchiveException("the size in a pax header isn't a number");
+    }
+    return Long.parseLong(digits);
+  }
+
+  private static byte[] readSmall(MemberContent member, String name) throws IOException {
+    if (member.sizeBytes() > MAX_SMALL_MEMBER_BYTES) {
+      throw new DamagedArchiveException(
+          "%s has %d bytes, but a restore accepts at most %d"
+              .formatted(name, member.sizeBytes(), MAX_SMALL_MEMBER_BYTES));
+    }
+    return member.read((int) member.sizeBytes());
+  }
+
+  private void skipPadding(MemberContent member, String name) throws IOException {
+    byte[] padding = new byte[(int) (-member.sizeBytes() & BLOCK_BYTES - 1)];
+    content.fill(padding);
+    if (!TarHeader.isZero(padding)) {
+      throw new DamagedArchiveException("the padding after " + printable(name) + " isn't zero");
+    }
+  }
+
+  private byte[] nextBlock() throws IOException {
+    byte[] block = new byte[BLOCK_BYTES];
+    content.fill(block);
+    return block;
+  }
+}

@@ -1,0 +1,180 @@
+package vaultsnapshot.core.backup;
+
+import static vaultsnapshot.core.telemetry.LogField.field;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.RetentionTagger;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.AlreadyCommittedException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+
+/** Takes one backup: downloads a snapshot from Vault, verifies it, and stores it in S3. */
+public final class Backup {
+  /** A run that began earlier has ended. So if its snapshot has no receipt, it won't get one. */
+  public static final Duration MAX_RUN_TIME = Duration.ofHours(1);
+
+  private static final Duration MAX_COMPARISON_TIME = Duration.ofSeconds(60);
+
+  private final RunDependencies dependencies;
+  private final Log log;
+
+  public Backup(RunDependencies dependencies) {
+    this.dependencies = dependencies;
+    this.log = dependencies.log();
+  }
+
+  /**
+   * Backs up the cluster once.
+   *
+   * <p>Running a scheduled event again returns the first run's receipt. It fails if the snapshot of
+   * this name comes from another cluster, because then this cluster has no backup.
+   *
+   * @param deadline when the backup gives up, to abort the upload, revoke the token and report
+   * @param cleanUpDeadline when these last steps must be done
+   * @throws BackupException if the snapshot or its receipt wasn't stored; the message says why and
+   *     what to do
+   */
+  public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
+      throws BackupException, InterruptedException {
+    Run run = new Run(dependencies, request, deadline, cleanUpDeadline);
+    try {
+      SnapshotName named = run.oldEvent().orElse(run.name());
+      boolean needsOnlyAReceipt = run.time("lookup", () -> needsOnlyAReceipt(named, run));
+      return needsOnlyAReceipt ? useExisting(named, run) : backUp(run);
+    } catch (IOException | RuntimeException failure) {
+      throw run.failure(failure);
+    } catch (InterruptedException interruption) {
+      throw run.interruption(interruption);
+    }
+  }
+
+  /**
+   * Returns whether the event's snapshot exists without a receipt. The audit advises to repeat the
+   * event then. This works also if the cluster was rebuilt since.
+   */
+  private static boolean needsOnlyAReceipt(SnapshotName named, Run run)
+      throws IOException, InterruptedException {
+    return Duration.between(named.scheduledAt(), run.now()).compareTo(MAX_RUN_TIME) > 0
+        && run.catalog().find(named).isPresent()
+        && run.catalog().bucket().text(named.receiptKey()).isEmpty();
+  }
+
+  private Receipt backUp(Run run) throws IOException, InterruptedException {
+    Optional<BucketObject> existing = run.time("lookup", () -> run.catalog().find(run.name()));
+    // Lambda repeats a failed event with the same request ID, so this is the run's own snapshot.
+    if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
+      return useExisting(run.name(), run);
+    }
+    // A comparison with the previous snapshot shows whether the cluster was rebuilt.
+    Optional<BucketObject> previous =
+        run.time("previous-snapshot", () -> findPreviousSnapshot(run));
+    ClusterSecret secret =
+        run.time("credentials", () -> dependencies.secrets().read(run.deadline()));
+    try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
+      if (existing.isPresent()) {
+        return useExistingOfThisCluster(run, existing.get(), vault);
+      }
+      CommittedSnapshot snapshot;
+      try {
+        snapshot = new Transfer(run, vault, secret.login(), previous).run();
+      } catch (AlreadyCommittedException conflict) {
+        return useExistingOfThisCluster(run, conflict.existing(), vault);
+      }
+      Receipt receipt = run.time("receipt", () -> new ReceiptWriter(run).write(snapshot));
+      run.record(Run.Result.WITH_RECEIPT);
+      warnAboutChanges(receipt);
+      tagOldSnapshots(run);
+      return receipt;
+    }
+  }
+
+  /**
+   * Returns the receipt of a snapshot that another run of the same event stored. Fails if that was
+   * a run of another cluster.
+   */
+  private Receipt useExistingOfThisCluster(Run run, BucketObject existing, VaultClient vault)
+      throws IOException, InterruptedException {
+    ActiveNode node = run.findActiveNode(vault);
+    if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
+      run.record(Run.Result.UNUSABLE);
+      throw new ExplainedException(
+          "%s comes from %s, not from the cluster at %s (ID %s). So this cluster wasn't backed up. Give each cluster in the bucket its own CLUSTER_NAME, which is the stack's parameter ClusterName"
+              .formatted(
+                  existing.location(),
+                  ObjectMetadata.describeCluster(existing),
+                  node.address(),
+                  node.clusterId()));
+    }
+    return useExisting(run.name(), run);
+  }
+
+  private Receipt useExisting(SnapshotName name, Run run) throws IOException, InterruptedException {
+    run.useExisting(name);
+    Receipt receipt = run.time("receipt", () -> new ReceiptWriter(run).findOrRebuild());
+    tagOldSnapshots(run);
+    return receipt;
+  }
+
+  /** Finds the snapshot to compare with. The backup succeeds even if this fails. */
+  private Optional<BucketObject> findPreviousSnapshot(Run run) throws InterruptedException {
+    Instant limit = run.now().plus(MAX_COMPARISON_TIME);
+    SnapshotCatalog catalog =
+        run.catalog().until(limit.isBefore(run.deadline()) ? limit : run.deadline());
+    try {
+      List<ListedSnapshot> snapshots = catalog.list();
+      return snapshots.isEmpty() ? Optional.empty() : catalog.find(snapshots.getFirst().name());
+    } catch (IOException | RuntimeException failure) {
+      log.warn(
+          "The previous snapshot can't be read, so a change of the cluster isn't noticed.",
+          failure);
+      return Optional.empty();
+    }
+  }
+
+  /** Lets old snapshots expire. The backup succeeds even if this fails. */
+  private void tagOldSnapshots(Run run) throws InterruptedException {
+    if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
+      log.info(
+          "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.");
+    }
+    try {
+      int tagged = run.time("retention", () -> new RetentionTagger(run.catalog()).tagDue());
+      if (tagged > 0) {
+        log.info("Old snapshots tagged, so that they expire", field("count", tagged));
+      }
+    } catch (IOException | RuntimeException failure) {
+      log.warn(
+          "Not all old snapshots could be tagged. They are kept until a later backup tags them.",
+          failure);
+    }
+  }
+
+  private void warnAboutChanges(Receipt receipt) {
+    List<String> unknownContent = receipt.content().unknownContent();
+    if (!unknownContent.isEmpty()) {
+      log.warn(
+          "The snapshot has content that this program doesn't know. Update the program after a Vault upgrade.",
+          field("unknownContent", String.join(", ", unknownContent)));
+    }
+    if (receipt.clusterChange().isPresent()) {
+      log.warn(
+          "The cluster has changed. The last snapshot before the change is kept longer. If you didn't rebuild or restore the cluster, check VAULT_ADDR.",
+          field("reason", receipt.clusterChange().get()),
+          field("previousKey", receipt.previousKey().orElse("")));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package vaultsnapshot.core.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.ReceiptStatus;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+
+/** Writes the receipts of snapshots, and rebuilds lost ones. */
+record ReceiptWriter(Run run) {
+  /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
+  private static final Duration WAIT_FOR_OTHER_RUN = Duration.ofSeconds(1);
+
+  private static final int MAX_WAITS = 3;
+
+  /** Writes the receipt of the snapshot that this run stored. */
+  Receipt write(CommittedSnapshot snapshot) throws IOException, InterruptedException {
+    Receipt receipt =
+        Receipt.of(
+            run.name(),
+            snapshot.stored(),
+            snapshot.content(),
+            run.attempts(),
+            run.tokenRevoked(),
+            run.durations());
+    put(receipt, run.catalog().until(run.cleanUpDeadline()));
+    return receipt;
+  }
+
+  /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
+  Receipt findOrRebuild() throws IOException, InterruptedException {
+    for (int waits = 0; ; waits++) {
+      Optional<Receipt> receipt = run.catalog().findReceipt(run.name());
+      if (receipt.isPresent()) {
+        return receipt.get().with(ReceiptStatus.ALREADY_STORED);
+      }
+      if (waits == MAX_WAITS) {
+        return rebuild();
+      }
+      run.dependencies().pause().pause(WAIT_FOR_OTHER_RUN);
+    }
+  }
+
+  /**
+   * Accepts an existing receipt if it describes the same snapshot, because an answer can be lost.
+   */
+  private void put(Receipt receipt, SnapshotCatalog catalog)
+      throws IOException, InterruptedException {
+    try {
+      catalog.putReceipt(run.name(), receipt.toJson());
+    } catch (BucketException failure) {
+      try {
+        Optional<String> found = catalog.findReceipt(run.name()).map(its -> its.object().sha256());
+        if (found.equals(Optional.of(receipt.object().sha256()))) {
+          return;
+        }
+      } catch (IOException unreadable) {
+        failure.addSuppressed(unreadable);
+      }
+      throw failure;
+    }
+  }
+
+  private ExplainedException deleted() {
+    run.record(Run.Result.UNUSABLE);
+    return new ExplainedException(
+        "Something else deleted %s during this run. An earlier run had stored it. To take a new backup, invoke the function again."
+            .formatted(run.name().key()));
+  }
+
+  private Receipt rebuild() throws IOException, InterruptedException {
+    SnapshotCatalog catalog = run.catalog();
+    BucketObject version = catalog.find(run.name()).orElseThrow(() -> deleted());
+    LongConsumer progress =
+        run.dependencies().progress().forStage("read-back", version.sizeBytes());
+    VerifiedSnapshot snapshot;
+    try {
+      snapshot = run.time("read-back", () -> catalog.verify(version, progress));
+    } catch (DamagedArchiveException damaged) {
+      run.record(Run.Result.UNUSABLE);
+      throw new ExplainedException(
+          "%s: %s. An earlier run had stored this snapshot, and something else changed it. Delete the damaged snapshot, and invoke the function again"
+              .formatted(run.name().key(), damaged.getMessage()),
+          damaged);
+    }
+    Receipt receipt =
+        Receipt.of(run.name(), version, snapshot, 1, Optional.empty(), run.durations());
+    put(receipt, catalog);
+    return receipt.with(ReceiptStatus.ALREADY_STORED);
+  }
+}

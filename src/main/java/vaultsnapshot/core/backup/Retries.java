@@ -1,0 +1,92 @@
+package vaultsnapshot.core.backup;
+
+import static vaultsnapshot.core.telemetry.LogField.field;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Pause;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/** Repeats a task after temporary failures, with growing pauses. */
+final class Retries {
+  /**
+   * The pauses between requests for a snapshot. Each request can make Vault read its whole
+   * database, so a run sends at most four.
+   */
+  static final List<Duration> FOR_SNAPSHOTS =
+      List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
+
+  /** The pauses between searches for the active node. They outlast an election. */
+  static final List<Duration> FOR_SEARCHES =
+      List.of(
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(2),
+          Duration.ofSeconds(4),
+          Duration.ofSeconds(8));
+
+  private final List<Duration> pauses;
+  private final InstantSource clock;
+  private final Pause pause;
+  private final Log log;
+  private final Instant deadline;
+
+  private int attempts = 1;
+
+  Retries(List<Duration> pauses, InstantSource clock, Pause pause, Log log, Instant deadline) {
+    this.pauses = pauses;
+    this.clock = clock;
+    this.pause = pause;
+    this.log = log;
+    this.deadline = deadline;
+  }
+
+  /** Returns the number of attempts so far, including the current one. */
+  int attempts() {
+    return attempts;
+  }
+
+  /** Runs {@code task} until it succeeds, fails permanently, or no attempt or time is left. */
+  <T> T run(Task<T> task) throws IOException, InterruptedException {
+    for (Duration pauseLength : pauses) {
+      Instant start = clock.instant();
+      try {
+        return task.run();
+      } catch (ExplainedException failure) {
+        Duration wait = waitAfter(failure, pauseLength);
+        if (!failure.canRetry() || !hasTimeForAnother(start, wait)) {
+          throw failure;
+        }
+        log.warn(
+            "Attempt failed, retrying",
+            failure,
+            field("attempt", attempts),
+            field("pauseMs", wait.toMillis()));
+        attempts++;
+        pause.pause(wait);
+      }
+    }
+    return task.run();
+  }
+
+  /** Returns the pause that Vault asked for, or {@code pauseLength} with jitter if it is longer. */
+  private static Duration waitAfter(Exception failure, Duration pauseLength) {
+    // Functions that failed at the same time must not all retry at the same time.
+    long percent = ThreadLocalRandom.current().nextLong(75, 126);
+    Duration withJitter = pauseLength.multipliedBy(percent).dividedBy(100);
+    Duration requested = failure instanceof VaultException busy ? busy.retryAfter() : Duration.ZERO;
+    return requested.compareTo(withJitter) > 0 ? requested : withJitter;
+  }
+
+  /** Returns whether an attempt as long as the last one would end before the deadline. */
+  private boolean hasTimeForAnother(Instant start, Duration wait) {
+    Instant now = clock.instant();
+    return now.plus(wait).plus(Duration.between(start, now)).isBefore(deadline);
+  }
+}

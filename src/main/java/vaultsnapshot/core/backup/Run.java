@@ -1,0 +1,237 @@
+package vaultsnapshot.core.backup;
+
+import static vaultsnapshot.core.telemetry.LogField.field;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.login.RevocationResult;
+
+/** One run of a backup or a check: its time limits, and what it has done so far. */
+public final class Run {
+  private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
+
+  private final RunDependencies dependencies;
+  private final Log log;
+  private final BackupRequest request;
+  private final Instant deadline;
+  private final Instant cleanUpDeadline;
+  private final Map<String, Duration> durations = new LinkedHashMap<>();
+  private SnapshotName name;
+  private Result result = Result.NOTHING;
+  private final Retries transferAttempts;
+  private Optional<Boolean> tokenRevoked = Optional.empty();
+
+  /** The running stage, or the one that failed. */
+  private String stage = "start";
+
+  /** The innermost stage that is running; empty between stages. */
+  private Optional<String> running = Optional.empty();
+
+  /** What is in the bucket now. */
+  enum Result {
+    NOTHING("Nothing was stored."),
+    /** S3 may complete a commit although this run no longer waits for the answer. */
+    UNCLEAR("The snapshot may be stored. To find out, run: vault-snapshot list."),
+    COMMITTED(
+        "The snapshot is stored and complete, but has no receipt. The next audit says how to write one."),
+    WITH_RECEIPT("The snapshot and its receipt are stored."),
+    /** The existing snapshot was deleted or damaged, or comes from another cluster. */
+    UNUSABLE("This run stored nothing."),
+    EXISTING("An earlier run had stored the snapshot, so this run stored nothing.");
+
+    private final String message;
+
+    Result(String message) {
+      this.message = message;
+    }
+  }
+
+  /**
+   * @param deadline when the work must end, so that time is left to clean up
+   * @param cleanUpDeadline when the upload must be aborted, the token revoked and the result
+   *     reported
+   */
+  public Run(
+      RunDependencies dependencies,
+      BackupRequest request,
+      Instant deadline,
+      Instant cleanUpDeadline) {
+    this.dependencies = dependencies;
+    this.log = dependencies.log();
+    this.request = request;
+    this.deadline = deadline;
+    this.cleanUpDeadline = cleanUpDeadline;
+    this.name = name(request.scheduledAt());
+    this.transferAttempts = retries(Retries.FOR_SNAPSHOTS);
+  }
+
+  private SnapshotName name(Instant time) {
+    return new SnapshotName(dependencies.settings().storage().cluster(), time, request.label());
+  }
+
+  /** Returns the name of an old event's snapshot, if the request has one. */
+  Optional<SnapshotName> oldEvent() {
+    return request.oldEventTime().map(this::name);
+  }
+
+  /** Continues with an existing snapshot instead of a new one. */
+  void useExisting(SnapshotName existing) {
+    name = existing;
+    result = Result.EXISTING;
+  }
+
+  /** Returns the name of the snapshot to store. */
+  public SnapshotName name() {
+    return name;
+  }
+
+  RunDependencies dependencies() {
+    return dependencies;
+  }
+
+  String requestId() {
+    return request.requestId();
+  }
+
+  public Instant deadline() {
+    return deadline;
+  }
+
+  Instant cleanUpDeadline() {
+    return cleanUpDeadline;
+  }
+
+  /** Returns the catalog with this run's deadline. */
+  public SnapshotCatalog catalog() {
+    return dependencies.catalog().until(deadline);
+  }
+
+  Instant now() {
+    return dependencies.clock().instant();
+  }
+
+  void record(Result newResult) {
+    result = newResult;
+  }
+
+  /** Repeats the transfer or a part of it. The parts share the run's attempts in the receipt. */
+  <T> T attempt(Task<T> transfer) throws IOException, InterruptedException {
+    return transferAttempts.run(transfer);
+  }
+
+  int attempts() {
+    return transferAttempts.attempts();
+  }
+
+  /** Revokes or renews the session's token, and warns if that fails. */
+  void end(VaultSession session) throws InterruptedException {
+    switch (session.until(revocationDeadline()).end()) {
+      case RevocationResult.Revoked _ -> tokenRevoked = Optional.of(true);
+      case RevocationResult.NotNeeded _ -> tokenRevoked = Optional.empty();
+      case RevocationResult.Failed failed -> {
+        tokenRevoked = Optional.of(false);
+        log.warn(
+            "The token couldn't be revoked and stays valid until its lease ends",
+            field("reason", failed.reason()));
+      }
+      case RevocationResult.NotRenewed notRenewed ->
+          log.warn(
+              "The token in the AWS secret couldn't be renewed. Backups stop when it expires",
+              field("reason", notRenewed.reason()));
+    }
+  }
+
+  /** Returns whether the token was revoked; empty if there was none to revoke. */
+  Optional<Boolean> tokenRevoked() {
+    return tokenRevoked;
+  }
+
+  /** Returns the time spent in each stage over all attempts, in the order of the first attempt. */
+  Map<String, Duration> durations() {
+    return new LinkedHashMap<>(durations);
+  }
+
+  /** Returns the running stage, or the one that failed. */
+  String stage() {
+    return stage;
+  }
+
+  /** Runs a stage, logs how long it takes, and returns its result. */
+  <T> T time(String newStage, Task<T> task) throws IOException, InterruptedException {
+    Optional<String> outer = running;
+    running = Optional.of(newStage);
+    stage = newStage;
+    Instant start = now();
+    T value;
+    try {
+      value = task.run();
+    } finally {
+      running = outer;
+    }
+    stage = outer.orElse(newStage);
+    Duration duration = Duration.between(start, now());
+    durations.merge(newStage, duration, Duration::plus);
+    log.info("Stage completed", field("stage", newStage), field("durationMs", duration.toMillis()));
+    return value;
+  }
+
+  private Retries retries(List<Duration> pauses) {
+    return new Retries(pauses, dependencies.clock(), dependencies.pause(), log, deadline);
+  }
+
+  /**
+   * Finds the active node.
+   *
+   * @throws VaultException if the cluster has none for longer than an election takes
+   */
+  public ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
+    try {
+      return time("active-node", () -> retries(Retries.FOR_SEARCHES).run(vault::findActiveNode));
+    } catch (VaultException failure) {
+      // The search was already repeated for longer than an election takes.
+      throw new VaultException(failure.getMessage(), failure);
+    }
+  }
+
+  /** Returns when the revocation must end, so that time is left to write the receipt. */
+  public Instant revocationDeadline() {
+    return revocationDeadline(now(), cleanUpDeadline);
+  }
+
+  static Instant revocationDeadline(Instant now, Instant cleanUpDeadline) {
+    Duration half = Duration.between(now, cleanUpDeadline).dividedBy(2);
+    return now.plus(half.compareTo(MAX_REVOCATION_TIME) < 0 ? half : MAX_REVOCATION_TIME);
+  }
+
+  /** Returns an exception that says what failed and what is stored now. */
+  BackupException failure(Exception cause) {
+    return new BackupException(stage, describeResult(), cause);
+  }
+
+  /** Returns an exception that says what was interrupted and what is stored now. */
+  InterruptedException interruption(InterruptedException cause) {
+    InterruptedException explained =
+        new InterruptedException(
+            "The backup was interrupted in stage '%s'. %s".formatted(stage, describeResult()));
+    explained.initCause(cause);
+    return explained;
+  }
+
+  private String describeResult() {
+    return result.message + (attempts() > 1 ? " Attempts: " + attempts() + "." : "");
+  }
+}

@@ -1,0 +1,39 @@
+package vaultsnapshot.core.backup;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.config.SecretSource;
+import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.tasks.Pause;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.login.AwsIamLoginRequest;
+
+/**
+ * The services and settings that a run uses. The Lambda handler or the command line creates them.
+ *
+ * @param buffers shared by all uploads of this process
+ * @param temporaryDirectory for the snapshot's file if {@code STAGING} is {@code tmp}
+ */
+public record RunDependencies(
+    Settings settings,
+    SecretSource secrets,
+    SnapshotCatalog catalog,
+    PartBuffers buffers,
+    Log log,
+    ProgressListener progress,
+    InstantSource clock,
+    Pause pause,
+    Path temporaryDirectory) {
+  /** Returns a client for the cluster. The caller closes it. */
+  public VaultClient connect(ClusterSecret secret, Instant deadline) {
+    return new VaultClient(
+        secret.settings(settings.vaultAddresses(), settings.proxy()),
+        AwsIamLoginRequest.withDefaultCredentials(clock),
+        deadline);
+  }
+}

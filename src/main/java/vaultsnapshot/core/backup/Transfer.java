@@ -1,0 +1,222 @@
+package vaultsnapshot.core.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.s3.SnapshotUpload;
+import vaultsnapshot.core.s3.UnclearCommitException;
+import vaultsnapshot.core.stream.CopyingInputStream;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.vault.SnapshotDownload;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultErrorHints;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Transfers one snapshot: logs in to the active node, downloads and verifies the snapshot, and
+ * uploads it to S3. The snapshot becomes visible in the bucket only with the last request.
+ *
+ * <p>The token is revoked afterwards, or before the upload if {@code STAGING} is {@code tmp}.
+ */
+final class Transfer {
+  private final Run run;
+  private final VaultClient vault;
+  private final Login login;
+  private final Optional<BucketObject> previous;
+
+  /** All attempts use the same login, because a secret_id may be valid for one login only. */
+  private Optional<VaultSession> session = Optional.empty();
+
+  /**
+   * Creates a transfer, to be run once.
+   *
+   * @param previous the newest snapshot in the bucket
+   */
+  Transfer(Run run, VaultClient vault, Login login, Optional<BucketObject> previous) {
+    this.run = run;
+    this.vault = vault;
+    this.login = login;
+    this.previous = previous;
+  }
+
+  /** Tries until the snapshot is stored. Revokes the token even if all attempts fail. */
+  CommittedSnapshot run() throws IOException, InterruptedException {
+    try {
+      return switch (run.dependencies().settings().staging()) {
+        case STREAM -> run.attempt(this::stream);
+        case TMP -> transferThroughFile();
+      };
+    } finally {
+
+      endSession();
+    }
+  }
+
+  /** Verifies and uploads the snapshot while it is being downloaded. */
+  private CommittedSnapshot stream() throws IOException, InterruptedException {
+    try (Download download = startDownload();
+        SnapshotUpload upload = startUpload(download)) {
+      VerifiedSnapshot snapshot =
+          runStage(
+              "transfer",
+              () -> {
+                VerifiedSnapshot verified =
+                    ArchiveVerifier.verify(new CopyingInputStream(read(download), upload));
+                upload.sendRemainingParts();
+                return verified;
+              },
+              download.body()::abort);
+      requireFresh(snapshot, download.node());
+      return commit(upload, snapshot);
+    }
+  }
+
+  /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
+  private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
+    try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
+      StagedSnapshot staged = run.attempt(() -> downloadTo(file));
+      run.time(
+          "revoke",
+          () -> {
+            endSession();
+            return staged;
+          });
+      return run.attempt(() -> uploadFile(staged));
+    }
+  }
+
+  private StagedSnapshot downloadTo(StagedFile file) throws IOException, InterruptedException {
+    file.clear();
+    Download download = startDownload();
+    try (download) {
+      runStage("download", () -> read(download).transferTo(file), download.body()::abort);
+    }
+    // Verifying during the download would slow it down and keep Vault busy for longer.
+    VerifiedSnapshot snapshot =
+        runStage("verify", () -> ArchiveVerifier.verify(file.open()), () -> {});
+    requireFresh(snapshot, download.node());
+    return new StagedSnapshot(file, snapshot, download);
+  }
+
+  private CommittedSnapshot uploadFile(StagedSnapshot staged)
+      throws IOException, InterruptedException {
+    Optional<Long> sizeBytes = Optional.of(staged.content().sizeBytes());
+    try (SnapshotUpload upload = startUpload(staged.download())) {
+      runStage(
+          "upload",
+          () -> {
+            withProgress(staged.file().open(), sizeBytes).transferTo(upload);
+            upload.sendRemainingParts();
+            return upload;
+          },
+          () -> {});
+      return commit(upload, staged.content());
+    }
+  }
+
+  private void endSession() throws InterruptedException {
+    if (session.isPresent()) {
+      run.end(session.get());
+      session = Optional.empty();
+    }
+  }
+
+  private Download startDownload() throws IOException, InterruptedException {
+    ActiveNode found = run.findActiveNode(vault);
+    VaultSession open =
+        run.time(
+            "login",
+            () -> session.isPresent() ? session.get().at(found) : vault.login(found, login));
+    session = Optional.of(open);
+    ActiveNode node = run.time("raft-index", () -> vault.refreshRaftIndex(found));
+    Instant takenAt = run.now();
+    SnapshotDownload body = run.time("snapshot-request", open::download);
+    return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
+  }
+
+  /** Checks that the snapshot contains all that the active node had applied before the download. */
+  private static void requireFresh(VerifiedSnapshot snapshot, ActiveNode node)
+      throws VaultException {
+    long index = snapshot.meta().index();
+    if (index < node.raftAppliedIndex()) {
+      // OpenBao standbys answer 200 with old data, even after they were removed from the cluster.
+      throw VaultException.temporary(
+          "The snapshot from %s is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have answered. %s"
+              .formatted(node.address(), index, node.raftAppliedIndex(), VaultErrorHints.BALANCER));
+    }
+  }
+
+  private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
+    Optional<RetentionDays> days = run.catalog().bucket().settings().retentionDays();
+    Map<String, String> metadata =
+        ObjectMetadata.of(run.requestId(), download.node(), download.takenAt(), previous, days);
+    return run.catalog().startUpload(run.name(), metadata, run.dependencies().buffers());
+  }
+
+  /** S3 compares the uploaded bytes with the size and checksum of the verified ones. */
+  private CommittedSnapshot commit(SnapshotUpload upload, VerifiedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    try {
+      BucketObject stored =
+          run.time(
+              "commit",
+              () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
+      run.record(Run.Result.COMMITTED);
+      return new CommittedSnapshot(snapshot, stored);
+    } catch (UnclearCommitException | InterruptedException unanswered) {
+      run.record(Run.Result.UNCLEAR);
+      throw unanswered;
+    }
+  }
+
+  /**
+   * Runs a stage until the run's deadline.
+   *
+   * @param abort ends a read that blocks
+   */
+  private <T> T runStage(String stage, Callable<T> call, Runnable abort)
+      throws IOException, InterruptedException {
+    return run.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+  }
+
+  private InputStream read(Download download) {
+    return withProgress(download.body(), Optional.empty());
+  }
+
+  /** Reports progress for the current stage, so call this within the stage. */
+  private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
+    String stage = run.stage();
+    ProgressListener progress = run.dependencies().progress();
+    return new ProgressInputStream(stream, bytes -> progress.reached(stage, bytes, sizeBytes));
+  }
+
+  /**
+   * A download in progress.
+   *
+   * @param node the node that serves the snapshot, after redirects
+   * @param takenAt when the download began
+   */
+  private record Download(SnapshotDownload body, ActiveNode node, Instant takenAt)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      body.close();
+    }
+  }
+
+  /** A verified snapshot in a temporary file. */
+  private record StagedSnapshot(StagedFile file, VerifiedSnapshot content, Download download) {}
+}

@@ -1,0 +1,83 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.tasks.Task;
+
+/**
+ * The snapshots whose days are over. Most of them have a tag that lets S3 delete them at the next
+ * midnight, but some stay.
+ */
+public record DueSnapshots(SnapshotCatalog catalog, SnapshotListing folder, RetentionDays days) {
+  /** S3 can take two extra days to apply a lifecycle rule. */
+  public static final Duration MAX_DELAY = Duration.ofDays(3);
+
+  /**
+   * Returns for how many days to keep snapshots. Fewer days apply only if the function already had
+   * them a day ago, so that you can correct a mistake.
+   *
+   * @return empty if the settings of today or a day ago are unknown
+   */
+  public static Optional<RetentionDays> days(
+      SnapshotCatalog catalog, SnapshotListing folder, Instant now)
+      throws IOException, InterruptedException {
+    Optional<RetentionDays> today = catalog.bucket().settings().retentionDays();
+    Instant dayAgo = now.minus(Duration.ofDays(1));
+    // Snapshots of the command line have no settings, but scheduled ones can have stopped long ago.
+    for (List<ListedSnapshot> kind : List.of(folder.snapshots(), folder.scheduled())) {
+      Optional<ListedSnapshot> old =
+          kind.stream().filter(each -> !each.storedAt().isAfter(dayAgo)).findFirst();
+      if (today.isPresent() && old.isPresent()) {
+        Optional<RetentionDays> then =
+            catalog.find(old.get().name()).flatMap(ObjectMetadata::retentionDays);
+        if (then.isPresent()) {
+          return then.map(today.get()::orLonger);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the snapshots whose days are over at this time, beginning with the last one. */
+  public List<Stay> at(Instant time) {
+    return Retention.of(folder.snapshots(), days).stream()
+        .filter(stay -> !stay.end().isAfter(time))
+        .sorted(Comparator.comparing(Stay::end).reversed())
+        .toList();
+  }
+
+  /**
+   * Returns when a backup may tag a snapshot. This is after its days if a tag keeps it, or if it is
+   * next to a change of the cluster. It needs up to two requests.
+   */
+  public Instant end(Stay stay, Optional<String> tag) throws IOException, InterruptedException {
+    Instant storedAt = stay.snapshot().storedAt();
+    Stay kept =
+        tag.map(value -> stay.atLeast(RetentionTag.end(value, storedAt, days))).orElse(stay);
+    Instant longest = kept.atLeastLongest(days).end();
+    return longest.isAfter(kept.end()) && isAtClusterChange(stay.snapshot()) ? longest : kept.end();
+  }
+
+  /**
+   * Returns whether a snapshot is the last one before a change of the cluster or the first after.
+   */
+  private boolean isAtClusterChange(ListedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    int next = folder.snapshots().indexOf(snapshot) - 1;
+    return isAfterClusterChange(snapshot) || isAfterClusterChange(folder.snapshots().get(next));
+  }
+
+  private boolean isAfterClusterChange(ListedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    // The cluster is unknown if S3 refuses, for example because the KMS key is disabled.
+    return Task.unlessRefused(() -> catalog.find(snapshot.name()))
+        .map(stored -> stored.filter(ObjectMetadata::afterChange).isPresent())
+        .orElse(true);
+  }
+}

@@ -1,0 +1,29 @@
+package vaultsnapshot.core.catalog;
+
+import java.time.Instant;
+import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.s3.BucketObject;
+
+/**
+ * A snapshot in a listing of the bucket.
+ *
+ * @param storedAt when S3 began to store the object; lifecycle rules count their days from then
+ * @param storageClass the object's storage class, such as {@code STANDARD}
+ * @param hasReceipt whether the bucket contains the snapshot's receipt
+ */
+public record ListedSnapshot(
+    SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
+
+  /** Whether the object must be restored from an archive before anything can read it. */
+  public boolean isArchived() {
+    return BucketObject.ARCHIVES.contains(storageClass);
+  }
+
+  /**
+   * Whether the name contains a later time than the one at which the object was stored. No backup
+   * does that, but a computer with a wrong clock or a copy by hand can.
+   */
+  public boolean isMisdated() {
+    return name.scheduledAt().isAfter(storedAt.plus(EventReader.FUTURE_TOLERANCE));
+  }
+}

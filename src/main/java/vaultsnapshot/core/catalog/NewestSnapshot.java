@@ -1,0 +1,68 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import vaultsnapshot.core.s3.BucketObject;
+
+/**
+ * Finds the snapshot with the newest data up to a time.
+ *
+ * @param notes receives a text if there are snapshots from several clusters. After a rebuild,
+ *     people may want the data of the old one
+ */
+public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
+  /** Label prefix of the backups that {@code restore} takes. The search skips them. */
+  public static final String BEFORE_RESTORE = "before-restore";
+
+  /** Each snapshot needs one request to S3. */
+  private static final int MAX_CHECKED = 100;
+
+  /** A download starts some seconds after the time in the name, and later after an election. */
+  private static final Duration MAX_START = Duration.ofMinutes(5);
+
+  /**
+   * Returns the snapshot, or nothing if there is none. The time in a snapshot's name selects this
+   * snapshot, unless Lambda delivered its event late.
+   */
+  public Optional<SnapshotName> find(Instant until) throws IOException, InterruptedException {
+    List<SnapshotName> candidates =
+        catalog.list().stream()
+            .map(ListedSnapshot::name)
+            .filter(name -> !name.scheduledAt().isAfter(until))
+            .filter(name -> !name.beforeRestore())
+            .limit(MAX_CHECKED)
+            .toList();
+    Optional<SnapshotName> newest = Optional.empty();
+    Instant newestTime = Instant.MIN;
+    Map<String, String> newestByCluster = new LinkedHashMap<>();
+    for (SnapshotName name : candidates) {
+      Optional<BucketObject> stored = catalog.find(name);
+      if (stored.isEmpty()) {
+        continue;
+      }
+      Instant takenAt = ObjectMetadata.takenAt(name, stored.get());
+      boolean named = name.scheduledAt().equals(until) && takenAt.isBefore(until.plus(MAX_START));
+      if (takenAt.isAfter(until) && !named) {
+        continue;
+      }
+      if (takenAt.isAfter(newestTime)) {
+        newest = Optional.of(name);
+        newestTime = takenAt;
+      }
+      String line = "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(stored.get());
+      stored.get().clusterId().ifPresent(id -> newestByCluster.putIfAbsent(id, line));
+    }
+    if (newestByCluster.size() > 1) {
+      notes.accept(
+          "There are snapshots from %s clusters, for example after a rebuild. This command uses the newest one. To use another, type its name. The newest of each cluster:%s"
+              .formatted(newestByCluster.size(), String.join("", newestByCluster.values())));
+    }
+    return newest;
+  }
+}

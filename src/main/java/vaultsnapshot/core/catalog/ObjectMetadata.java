@@ -1,0 +1,134 @@
+package vaultsnapshot.core.catalog;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.config.Version;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+
+/**
+ * The metadata of snapshot objects. A lost receipt is rebuilt from it, and the next backup uses it
+ * to detect a change of the cluster. It contains no secrets.
+ */
+public final class ObjectMetadata {
+  public static final String CLUSTER_ID = BucketObject.CLUSTER_ID;
+  public static final String VAULT_VERSION = "vault-version";
+  public static final String SEAL_TYPE = "seal-type";
+  public static final String KEY_SHARES = "key-shares";
+  public static final String KEY_THRESHOLD = "key-threshold";
+  public static final String ACTIVE_NODE = "active-node";
+  public static final String APPLIED_INDEX = "raft-applied-index";
+  public static final String TAKEN_AT = "taken-at";
+  public static final String PREVIOUS_KEY = "previous-key";
+  public static final String CLUSTER_CHANGE = "cluster-change";
+  public static final String CRYPTO_PROVIDER = "crypto-provider";
+  public static final String TOOL_VERSION = "tool-version";
+  public static final String RETENTION_DAYS = "retention-days";
+
+  private ObjectMetadata() {}
+
+  /**
+   * Returns the metadata of a snapshot.
+   *
+   * @param requestId identifies the run
+   * @param previous the newest stored snapshot
+   * @param days the present settings. Later backups compare theirs with them
+   */
+  public static Map<String, String> of(
+      String requestId,
+      ActiveNode node,
+      Instant takenAt,
+      Optional<BucketObject> previous,
+      Optional<RetentionDays> days) {
+    Map<String, String> metadata = new LinkedHashMap<>();
+    metadata.put(BucketObject.RUN_ID, requestId);
+    metadata.put(CLUSTER_ID, node.clusterId());
+    metadata.put(VAULT_VERSION, node.version());
+    metadata.put(SEAL_TYPE, node.sealType());
+    metadata.put(KEY_SHARES, Integer.toString(node.keyShares()));
+    metadata.put(KEY_THRESHOLD, Integer.toString(node.keyThreshold()));
+    metadata.put(ACTIVE_NODE, node.address().toString());
+    metadata.put(APPLIED_INDEX, Long.toString(node.raftAppliedIndex()));
+    metadata.put(TAKEN_AT, takenAt.toString());
+    previous.ifPresent(before -> metadata.put(PREVIOUS_KEY, before.key()));
+    previous
+        .flatMap(before -> findChange(before, node))
+        .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
+    metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
+    metadata.put(TOOL_VERSION, Version.NUMBER);
+    days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
+    // Vault can hide its version, and S3 stores no empty metadata.
+    metadata.values().removeIf(String::isEmpty);
+    return metadata;
+  }
+
+  /** Returns the settings of the function that stored the snapshot, if it had any. */
+  static Optional<RetentionDays> retentionDays(BucketObject stored) {
+    return text(stored, RETENTION_DAYS).flatMap(RetentionDays::parse);
+  }
+
+  /** Returns whether the cluster changed between the previous snapshot and this one. */
+  static boolean afterChange(BucketObject stored) {
+    return text(stored, CLUSTER_CHANGE).isPresent();
+  }
+
+  /** Returns a value, if it exists. */
+  public static Optional<String> text(BucketObject stored, String name) {
+    return Optional.ofNullable(stored.metadata().get(name));
+  }
+
+  /** Returns a number; empty if another program wrote something else. */
+  public static Optional<Long> number(BucketObject stored, String name) {
+    return text(stored, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
+  }
+
+  /** Returns a number that fits in an int. */
+  public static Optional<Integer> integer(BucketObject stored, String name) {
+    return number(stored, name).filter(value -> value <= Integer.MAX_VALUE).map(Long::intValue);
+  }
+
+  /**
+   * Returns the time of the snapshot's data, in whole seconds like all times that users type. The
+   * time in its name can be a day earlier, because Lambda delivers some events late.
+   */
+  public static Instant takenAt(SnapshotName name, BucketObject stored) {
+    return takenAt(stored).orElse(name.scheduledAt()).truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Returns when the download of the snapshot began; empty if another program stored it. */
+  public static Optional<Instant> takenAt(BucketObject stored) {
+    try {
+      return text(stored, TAKEN_AT).map(Instant::parse);
+    } catch (DateTimeParseException otherProgram) {
+      return Optional.empty();
+    }
+  }
+
+  /** Names the cluster of a snapshot, for messages. */
+  public static String describeCluster(BucketObject stored) {
+    return stored
+        .clusterId()
+        .map(id -> "the cluster at " + text(stored, ACTIVE_NODE).orElse("?") + " (ID " + id + ")")
+        .orElse("an unknown cluster");
+  }
+
+  /**
+   * Returns why {@code node} belongs to another or a rebuilt cluster. A restore into a running
+   * cluster increases the index, so it isn't noticed.
+   */
+  private static Optional<String> findChange(BucketObject before, ActiveNode node) {
+    String id = before.clusterId().orElse(node.clusterId());
+    if (!id.equals(node.clusterId())) {
+      return Optional.of("The cluster ID changed from " + id + " to " + node.clusterId());
+    }
+    return number(before, APPLIED_INDEX)
+        .filter(index -> index > node.raftAppliedIndex())
+        .map(index -> "The Raft index decreased from " + index + " to " + node.raftAppliedIndex());
+  }
+}

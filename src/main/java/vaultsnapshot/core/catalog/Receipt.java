@@ -1,0 +1,233 @@
+package vaultsnapshot.core.catalog;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.LastingData;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.config.Version;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * Describes a stored snapshot. The function stores the receipt next to the snapshot and returns it.
+ *
+ * <p>In the JSON, the fields of all parts are on the top level. Receipts are stored for 400 days,
+ * so don't rename their fields. Make a new field optional, and fill it in {@link #of}. If only the
+ * running backup knows its value, store it in {@link ObjectMetadata}.
+ *
+ * @param toolVersion the version of the program that took the snapshot
+ * @param previousKey the key of the previous snapshot; absent for the first one
+ * @param clusterChange how the cluster changed since the previous snapshot; absent if it didn't
+ */
+public record Receipt(
+    ReceiptStatus status,
+    String toolVersion,
+    Run run,
+    Cluster cluster,
+    StoredObject object,
+    Content content,
+    Optional<String> previousKey,
+    Optional<String> clusterChange) {
+  /**
+   * The run that wrote the receipt.
+   *
+   * @param scheduledAt the time in the snapshot's name
+   * @param takenAt when the download began
+   * @param attempts the number of attempts, including the last one
+   * @param tokenRevoked absent if there was no token to revoke, for example with batch tokens
+   * @param cryptoProvider name and version of the provider for TLS and hashing
+   * @param durations the duration of each stage, in milliseconds in the JSON
+   */
+  public record Run(
+      Instant scheduledAt,
+      Optional<Instant> takenAt,
+      int attempts,
+      Optional<Boolean> tokenRevoked,
+      String cryptoProvider,
+      Map<String, Duration> durations) {
+    /** Copies the map and keeps its order. */
+    public Run {
+      durations = Collections.unmodifiableMap(new LinkedHashMap<>(durations));
+    }
+  }
+
+  /**
+   * The cluster, as Vault describes it in {@code sys/health} and {@code sys/seal-status}.
+   *
+   * @param name the value of {@code CLUSTER_NAME}
+   * @param id Vault's {@code cluster_id}
+   * @param activeNode the address of the node that sent the snapshot
+   */
+  public record Cluster(
+      @SerializedName("cluster") String name,
+      @SerializedName("clusterId") Optional<String> id,
+      Optional<String> vaultVersion,
+      Optional<String> sealType,
+      Optional<Integer> keyShares,
+      Optional<Integer> keyThreshold,
+      Optional<String> activeNode) {}
+
+  /**
+   * The snapshot's object in S3.
+   *
+   * @param versionId absent if the bucket has no versioning
+   * @param sha256 the object's hash, in hexadecimal
+   * @param crc32c the object's checksum, in base64 like S3's
+   */
+  public record StoredObject(
+      String bucket,
+      String key,
+      Optional<String> versionId,
+      long sizeBytes,
+      String sha256,
+      String crc32c) {}
+
+  /**
+   * The content that the verifier found in the snapshot.
+   *
+   * @param fresh whether the Raft index is at least the one that the active node had applied before
+   *     the download; absent if that index is unknown
+   * @param entries the number of database entries
+   * @param lasting absent in receipts of earlier versions
+   * @param unknownContent parts of the archive that this program doesn't know, for example after a
+   *     Vault upgrade
+   */
+  public record Content(
+      long raftIndex,
+      long raftTerm,
+      Optional<Boolean> fresh,
+      long entries,
+      Optional<LastingData> lasting,
+      List<String> unknownContent) {}
+
+  /**
+   * Describes a stored snapshot. The facts about the cluster come from the object's metadata, so
+   * that a lost receipt can be rebuilt with the same content.
+   */
+  public static Receipt of(
+      SnapshotName name,
+      BucketObject stored,
+      VerifiedSnapshot snapshot,
+      int attempts,
+      Optional<Boolean> tokenRevoked,
+      Map<String, Duration> durations) {
+    return new Receipt(
+        ReceiptStatus.STORED,
+        ObjectMetadata.text(stored, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
+        new Run(
+            name.scheduledAt(),
+            ObjectMetadata.takenAt(stored),
+            attempts,
+            tokenRevoked,
+            ObjectMetadata.text(stored, ObjectMetadata.CRYPTO_PROVIDER)
+                .orElseGet(NativeCrypto::provider),
+            durations),
+        new Cluster(
+            name.cluster(),
+            stored.clusterId(),
+            ObjectMetadata.text(stored, ObjectMetadata.VAULT_VERSION),
+            ObjectMetadata.text(stored, ObjectMetadata.SEAL_TYPE),
+            ObjectMetadata.integer(stored, ObjectMetadata.KEY_SHARES),
+            ObjectMetadata.integer(stored, ObjectMetadata.KEY_THRESHOLD),
+            ObjectMetadata.text(stored, ObjectMetadata.ACTIVE_NODE)),
+        new StoredObject(
+            stored.bucket(),
+            stored.key(),
+            stored.versionId(),
+            snapshot.sizeBytes(),
+            snapshot.sha256(),
+            snapshot.crc32c()),
+        new Content(
+            snapshot.meta().index(),
+            snapshot.meta().term(),
+            ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)
+                .map(applied -> snapshot.meta().index() >= applied),
+            snapshot.entries(),
+            Optional.of(snapshot.lasting()),
+            snapshot.unknownContent()),
+        ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
+        ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
+  }
+
+  /** Returns the same receipt with another status. */
+  public Receipt with(ReceiptStatus newStatus) {
+    return new Receipt(
+        newStatus, toolVersion, run, cluster, object, content, previousKey, clusterChange);
+  }
+
+  /**
+   * Returns by how many percent this snapshot is smaller than the previous one, in bytes or in
+   * entries, whichever is more. Only lasting data counts, if both receipts have it.
+   */
+  public long sizeDropPercent(Receipt previous) {
+    if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
+      LastingData before = previous.content.lasting.get();
+      LastingData now = content.lasting.get();
+      return Math.max(
+          dropPercent(before.bytes(), now.bytes()), dropPercent(before.entries(), now.entries()));
+    }
+    return Math.max(
+        sizeDropPercent(previous.object.sizeBytes),
+        dropPercent(previous.content.entries, content.entries));
+  }
+
+  /** Returns by how many percent this snapshot has fewer bytes than the previous one. */
+  long sizeDropPercent(long previousBytes) {
+    return dropPercent(previousBytes, object.sizeBytes);
+  }
+
+  /** Rounds up, so that a drop of slightly more than the alarm's threshold is above it. */
+  private static long dropPercent(long before, long now) {
+    return now >= before ? 0 : Math.ceilDiv((before - now) * 100, before);
+  }
+
+  /** Returns the receipt as indented JSON. */
+  public String toJson() {
+    JsonObject json = new JsonObject();
+    for (Map.Entry<String, JsonElement> field : RecordJson.tree(this).entrySet()) {
+      if (field.getValue() instanceof JsonObject part) {
+        part.entrySet().forEach(each -> json.add(each.getKey(), each.getValue()));
+      } else {
+        json.add(field.getKey(), field.getValue());
+      }
+    }
+    return RecordJson.print(json);
+  }
+
+  /**
+   * Reads the receipt of a stored snapshot. Unknown fields are ignored.
+   *
+   * @param subject the receipt's key, for the error message
+   * @throws InvalidInputException if it isn't JSON, or a field is missing or has the wrong type
+   */
+  public static Receipt fromJson(String subject, String text) throws InvalidInputException {
+    JsonObject json = Json.object(text).orElseThrow(() -> invalid(subject, "isn't a JSON object"));
+    JsonObject parts = json.deepCopy();
+    for (String part : List.of("run", "cluster", "object", "content")) {
+      parts.add(part, json);
+    }
+    try {
+      return RecordJson.read(parts, Receipt.class);
+    } catch (RuntimeException unreadable) { // Each type has its own exception.
+      throw invalid(subject, "is damaged: " + unreadable.getMessage());
+    }
+  }
+
+  private static InvalidInputException invalid(String subject, String problem) {
+    return new InvalidInputException(
+        subject,
+        "the receipt %s. Delete it. The next audit then says how to write a new one"
+            .formatted(problem));
+  }
+}

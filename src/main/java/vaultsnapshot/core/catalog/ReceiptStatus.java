@@ -1,0 +1,16 @@
+package vaultsnapshot.core.catalog;
+
+import vaultsnapshot.core.text.RecordJson;
+
+/** The result of a successful run. */
+public enum ReceiptStatus {
+  /** The run stored a snapshot. */
+  STORED,
+  /** An earlier run had already stored the snapshot of this event. */
+  ALREADY_STORED;
+
+  /** Returns the status as in the JSON, such as {@code already-stored}. */
+  public String label() {
+    return RecordJson.label(this);
+  }
+}

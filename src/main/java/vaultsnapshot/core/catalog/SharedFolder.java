@@ -1,0 +1,45 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import vaultsnapshot.core.s3.BucketObject;
+
+/** Finds out whether several clusters store their snapshots in the same folder. */
+public record SharedFolder(SnapshotCatalog catalog) {
+  /** Each snapshot needs one request to S3. These are two days of hourly snapshots. */
+  private static final int MAX_CHECKED = 50;
+
+  /**
+   * Returns a message if the clusters of the newest snapshots alternate. After a rebuild and a
+   * restore of the old data, only one of them comes back, which isn't reported.
+   */
+  public Optional<String> findProblem() throws IOException, InterruptedException {
+    Map<String, String> clusters = new TreeMap<>();
+    String previousId = "";
+    Set<String> cameBack = new HashSet<>();
+    // With a wrong CLUSTER_NAME, a restore stores the data of another cluster here once.
+    List<ListedSnapshot> snapshots =
+        catalog.list().stream().filter(listed -> !listed.name().beforeRestore()).toList();
+    for (ListedSnapshot listed : snapshots.subList(0, Math.min(MAX_CHECKED, snapshots.size()))) {
+      Optional<BucketObject> stored = catalog.find(listed.name());
+      String id = stored.flatMap(BucketObject::clusterId).orElse(previousId);
+      if (!id.equals(previousId)) {
+        String cluster = stored.map(ObjectMetadata::describeCluster).orElseThrow();
+        if (clusters.putIfAbsent(id, cluster) != null) {
+          cameBack.add(id);
+        }
+        previousId = id;
+      }
+    }
+    return cameBack.size() > 1
+        ? Optional.of(
+            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME, which is the stack's parameter ClusterName. Afterwards, this is still reported for up to %s backups"
+                .formatted(catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_CHECKED))
+        : Optional.empty();
+  }
+}

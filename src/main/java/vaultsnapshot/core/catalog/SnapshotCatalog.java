@@ -1,0 +1,241 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.s3.ResumingObjectReader;
+import vaultsnapshot.core.s3.SnapshotUpload;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.tasks.BoundedCall;
+
+/**
+ * Finds, uploads, reads and tags one cluster's snapshots in the bucket. Each method fails if it
+ * isn't done by the bucket's deadline.
+ */
+public record SnapshotCatalog(Bucket bucket) {
+  private static final String AUDIT_FOLDER = "audit/";
+
+  /** Vault's own audit logs can be in the same folder. */
+  private static final String AUDIT_RECORD = AUDIT_FOLDER + "\\d{8}T\\d{6}Z-\\d{3}\\.json";
+
+  private static final Comparator<ListedSnapshot> NEWEST_FIRST =
+      Comparator.comparing(ListedSnapshot::name, SnapshotName.OLDEST_FIRST).reversed();
+
+  /** Returns the same catalog with another deadline. */
+  public SnapshotCatalog until(Instant deadline) {
+    return new SnapshotCatalog(bucket.until(deadline));
+  }
+
+  /**
+   * Finds a snapshot. Also returns nothing if the bucket doesn't exist, because S3 answers 404 in
+   * both cases. {@link #list} reports a missing bucket.
+   */
+  public Optional<BucketObject> find(SnapshotName name)
+      throws BucketException, InterruptedException {
+    return bucket.head(name.key());
+  }
+
+  /**
+   * Starts an upload. The deadline says when to stop sending parts.
+   *
+   * @param metadata must contain {@value BucketObject#RUN_ID}. S3 accepts up to 2 KB of ASCII
+   */
+  public SnapshotUpload startUpload(
+      SnapshotName name, Map<String, String> metadata, PartBuffers buffers)
+      throws BucketException, InterruptedException {
+    return new SnapshotUpload(bucket, name.key(), metadata, buffers);
+  }
+
+  /** Returns the cluster's snapshots, newest first. Ignores other objects. */
+  public List<ListedSnapshot> list() throws BucketException, InterruptedException {
+    return listFolder().snapshots();
+  }
+
+  /** Returns all objects that the functions know. */
+  public SnapshotListing listFolder() throws BucketException, InterruptedException {
+    List<S3Object> objects = bucket.list();
+    String cluster = bucket.settings().cluster();
+    Set<SnapshotName> receipts = new TreeSet<>(SnapshotName.OLDEST_FIRST);
+    objects.forEach(
+        each -> SnapshotName.parseReceipt(cluster, each.key()).ifPresent(receipts::add));
+    List<ListedSnapshot> all = new ArrayList<>();
+    for (S3Object object : objects) {
+      Optional<SnapshotName> name = SnapshotName.parse(cluster, object.key());
+      if (name.isPresent()) {
+        // The receipts that remain have no snapshot.
+        boolean hasReceipt = receipts.remove(name.get());
+        String storage = Objects.requireNonNullElse(object.storageClassAsString(), "STANDARD");
+        all.add(
+            new ListedSnapshot(
+                name.get(), object.lastModified(), object.size(), storage, hasReceipt));
+      }
+    }
+    all.sort(NEWEST_FIRST);
+    Pattern auditRecord = Pattern.compile(Pattern.quote(keyPrefix()) + AUDIT_RECORD);
+    return new SnapshotListing(
+        all.stream().filter(listed -> !listed.isMisdated()).toList(),
+        all.stream().filter(ListedSnapshot::isMisdated).toList(),
+        List.copyOf(receipts),
+        objects.stream().map(S3Object::key).filter(auditRecord.asMatchPredicate()).toList());
+  }
+
+  /** Returns those of {@code all} whose data is at least this new. */
+  public List<ListedSnapshot> since(Instant time, List<ListedSnapshot> all)
+      throws BucketException, InterruptedException {
+    List<ListedSnapshot> snapshots = new ArrayList<>();
+    for (ListedSnapshot listed : all) {
+      Instant named = listed.name().scheduledAt();
+      boolean mayBeLate = !named.plus(EventReader.MAX_DELAY).isBefore(time);
+      if (!named.isBefore(time) || (mayBeLate && !takenAt(listed.name()).isBefore(time))) {
+        snapshots.add(listed);
+      }
+    }
+    return snapshots;
+  }
+
+  /** Returns the snapshots that something deleted before their time, but not their receipts. */
+  public List<SnapshotName> findDeleted() throws BucketException, InterruptedException {
+    List<SnapshotName> deleted = new ArrayList<>();
+    for (SnapshotName name : listFolder().withoutSnapshot()) {
+      // S3 can delete an expired snapshot some days before its receipt, which has the same tag.
+      if (!bucket.tags(name.receiptKey()).containsKey(Tier.TAG)) {
+        deleted.add(name);
+      }
+    }
+    return deleted;
+  }
+
+  /** Returns the time of a snapshot's data. */
+  public Instant takenAt(SnapshotName name) throws BucketException, InterruptedException {
+    return find(name)
+        .map(stored -> ObjectMetadata.takenAt(name, stored))
+        .orElse(name.scheduledAt());
+  }
+
+  /**
+   * Opens one version for reading. If the connection breaks, the reader continues from the same
+   * byte.
+   *
+   * @throws vaultsnapshot.core.s3.BucketException if the version is archived or was replaced
+   */
+  public ResumingObjectReader open(BucketObject version)
+      throws BucketException, InterruptedException {
+    return new ResumingObjectReader(bucket, version);
+  }
+
+  /**
+   * Reads and verifies one version.
+   *
+   * @param onBytes receives the number of bytes read so far, beginning with 0
+   * @throws vaultsnapshot.core.archive.DamagedArchiveException if the snapshot is damaged
+   */
+  public VerifiedSnapshot verify(BucketObject version, LongConsumer onBytes)
+      throws IOException, InterruptedException {
+    try (ResumingObjectReader object = open(version)) {
+      return BoundedCall.run(
+          () -> ArchiveVerifier.verify(new ProgressInputStream(object, onBytes)),
+          bucket.deadline(),
+          object::close);
+    }
+  }
+
+  /** Stores a snapshot's receipt. Fails if there is one already. */
+  public void putReceipt(SnapshotName name, String json)
+      throws BucketException, InterruptedException {
+    bucket.put(name.receiptKey(), json);
+  }
+
+  /**
+   * Returns a snapshot's receipt, if there is one.
+   *
+   * @throws vaultsnapshot.core.errors.InvalidInputException if it is damaged
+   */
+  public Optional<Receipt> findReceipt(SnapshotName name) throws IOException, InterruptedException {
+    Optional<String> json = bucket.text(name.receiptKey());
+    return json.isPresent()
+        ? Optional.of(Receipt.fromJson(name.receiptKey(), json.get()))
+        : Optional.empty();
+  }
+
+  /** Returns the key of the record of an audit. It sorts after older ones. */
+  public String auditRecordKey(Instant time) {
+    // Two audits can end in the same second, and nothing may overwrite a record.
+    return keyPrefix()
+        + AUDIT_FOLDER
+        + "%s-%03d.json".formatted(SnapshotName.stamp(time), time.toEpochMilli() % 1000);
+  }
+
+  /** Returns a snapshot's retention tag, or nothing if it doesn't expire. */
+  public Optional<String> retention(SnapshotName name)
+      throws BucketException, InterruptedException {
+    return Optional.ofNullable(bucket.tags(name.key()).get(Tier.TAG));
+  }
+
+  /**
+   * Replaces the tags of a snapshot and its receipt with the retention tag. Tags the receipt first:
+   * if tagging the snapshot fails, the next backup finds it without a tag and tags both again.
+   *
+   * @param tagValue the value of the tag {@value Tier#TAG}
+   */
+  public void tagRetention(SnapshotName name, String tagValue)
+      throws BucketException, InterruptedException {
+    bucket.tag(name.receiptKey(), Tier.TAG, tagValue);
+    bucket.tag(name.key(), Tier.TAG, tagValue);
+  }
+
+  /**
+   * Checks the permissions for uploads: starts an upload, sends one byte and aborts the upload.
+   * This also checks the KMS key and the bucket policy.
+   *
+   * @return the ARN of the KMS key that encrypts snapshots, if there is one
+   */
+  public Optional<String> testUpload() throws IOException, InterruptedException {
+    Map<String, String> metadata = Map.of(BucketObject.RUN_ID, "check");
+    try (SnapshotUpload upload = startUpload(testName(), metadata, new PartBuffers(1))) {
+      upload.write(0);
+      upload.sendRemainingParts();
+      upload.testCommit();
+      return upload.kmsKeyArn();
+    }
+  }
+
+  /**
+   * Returns a name for checks of permissions. Its key is like those of snapshots, so that the same
+   * policy statements apply.
+   */
+  public SnapshotName testName() {
+    return new SnapshotName(bucket.settings().cluster(), Instant.EPOCH, Optional.of("check"));
+  }
+
+  /** Returns the cluster's folder, with a slash at the end. */
+  public String keyPrefix() {
+    return bucket.settings().keyPrefix();
+  }
+
+  /**
+   * Returns the name for a key, or nothing if it isn't a key of this cluster's snapshots. The
+   * folder and {@code .snap} may be missing.
+   */
+  public Optional<SnapshotName> name(String key) {
+    String suffix = key.endsWith(".snap") ? "" : ".snap";
+    String directory = key.contains("/") ? "" : keyPrefix();
+    return SnapshotName.parse(bucket.settings().cluster(), directory + key + suffix);
+  }
+}

@@ -1,0 +1,123 @@
+package vaultsnapshot.core.catalog;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.config.StorageSettings;
+
+/**
+ * The name of a snapshot. Its key is {@code production/20261122T020000Z.snap}, or with a label
+ * {@code production/20261122T020000Z-before-upgrade.snap}. The receipt's key ends in {@code .json}.
+ *
+ * @param scheduledAt the time of the event that started the backup, in whole seconds
+ * @param label the label of a manual snapshot; absent for a scheduled one
+ */
+public record SnapshotName(String cluster, Instant scheduledAt, Optional<String> label) {
+  static final Comparator<SnapshotName> OLDEST_FIRST =
+      Comparator.comparing(SnapshotName::scheduledAt)
+          .thenComparing(name -> name.label().orElse(""));
+
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'")
+          .withResolverStyle(ResolverStyle.STRICT)
+          .withZone(ZoneOffset.UTC);
+  private static final Instant YEAR_0 = Instant.parse("0000-01-01T00:00:00Z");
+  private static final Instant YEAR_10000 = Instant.parse("+10000-01-01T00:00:00Z");
+  private static final String SNAPSHOT_SUFFIX = ".snap";
+  private static final String RECEIPT_SUFFIX = ".json";
+  private static final Pattern KEY =
+      Pattern.compile("([^/]+)/(\\d{8}T\\d{6}Z)(?:-(.+))?(\\.snap|\\.json)");
+
+  /**
+   * Drops fractions of a second, which keys don't contain.
+   *
+   * @throws IllegalArgumentException if a part can't be used in a key
+   */
+  public SnapshotName {
+    scheduledAt = scheduledAt.truncatedTo(ChronoUnit.SECONDS);
+    if (!StorageSettings.isValidClusterName(cluster)) {
+      throw new IllegalArgumentException("The cluster name '" + cluster + "' can't be in a key");
+    }
+    if (label.isPresent() && !StorageSettings.isValidLabel(label.get())) {
+      throw new IllegalArgumentException("The label '" + label.get() + "' can't be in a key");
+    }
+    if (scheduledAt.isBefore(YEAR_0) || !scheduledAt.isBefore(YEAR_10000)) {
+      throw new IllegalArgumentException("The time " + scheduledAt + " can't be in a key");
+    }
+  }
+
+  /** Whether a person requested the snapshot. */
+  public boolean manual() {
+    return label.isPresent();
+  }
+
+  /** Whether the snapshot contains the data that a restore replaced. */
+  public boolean beforeRestore() {
+    return label.orElse("").startsWith(NewestSnapshot.BEFORE_RESTORE);
+  }
+
+  /** Returns the scheduled time as in the key: {@code 20261122T020000Z}. */
+  public String stamp() {
+    return stamp(scheduledAt);
+  }
+
+  /** Returns the snapshot's key. */
+  public String key() {
+    return keyWithoutSuffix() + SNAPSHOT_SUFFIX;
+  }
+
+  /** Returns the receipt's key. */
+  public String receiptKey() {
+    return keyWithoutSuffix() + RECEIPT_SUFFIX;
+  }
+
+  /** Returns the cluster in a snapshot's key, and nothing for other keys. */
+  public static Optional<String> clusterOf(String key) {
+    return Optional.of(key.replaceFirst("/.*", ""))
+        .filter(StorageSettings::isValidClusterName)
+        .filter(cluster -> parse(cluster, key).isPresent());
+  }
+
+  /** Reads a snapshot's key. Returns nothing for other keys. */
+  public static Optional<SnapshotName> parse(String cluster, String key) {
+    return parse(cluster, key, SNAPSHOT_SUFFIX);
+  }
+
+  /** Returns the snapshot's name for a receipt's key, and nothing for other keys. */
+  public static Optional<SnapshotName> parseReceipt(String cluster, String key) {
+    return parse(cluster, key, RECEIPT_SUFFIX);
+  }
+
+  /** Formats a time as in a key. */
+  public static String stamp(Instant time) {
+    return STAMP.format(time);
+  }
+
+  private String keyWithoutSuffix() {
+    return cluster + "/" + stamp() + label.map(text -> "-" + text).orElse("");
+  }
+
+  private static Optional<SnapshotName> parse(String cluster, String key, String suffix) {
+    Matcher parts = KEY.matcher(key);
+    if (!parts.matches() || !cluster.equals(parts.group(1)) || !suffix.equals(parts.group(4))) {
+      return Optional.empty();
+    }
+    Optional<String> label = Optional.ofNullable(parts.group(3));
+    if (label.isPresent() && !StorageSettings.isValidLabel(label.get())) {
+      return Optional.empty();
+    }
+    try {
+      Instant time = STAMP.parse(parts.group(2), Instant::from);
+      return Optional.of(new SnapshotName(cluster, time, label));
+    } catch (DateTimeException notATime) {
+      return Optional.empty();
+    }
+  }
+}

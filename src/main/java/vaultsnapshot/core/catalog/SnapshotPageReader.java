@@ -1,0 +1,98 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.tasks.Task;
+
+/** Lists snapshots page by page, with data from their receipts, metadata and tags. */
+public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
+
+  /**
+   * Reads one page.
+   *
+   * @param since the earliest time of a snapshot's data
+   * @param from the first snapshot of the page, from {@link SnapshotPage#next}
+   * @param size the number of snapshots on a page; each needs up to five requests to S3
+   */
+  public SnapshotPage page(Optional<Instant> since, Optional<SnapshotName> from, int size)
+      throws IOException, InterruptedException {
+    SnapshotListing folder = catalog.listFolder();
+    List<ListedSnapshot> all =
+        since.isPresent() ? catalog.since(since.get(), folder.snapshots()) : folder.snapshots();
+    // The first snapshot of the page may have expired since the previous page was read.
+    List<ListedSnapshot> rest =
+        all.stream()
+            .dropWhile(listed ->
+                from.isPresent()
+                    && SnapshotName.OLDEST_FIRST.compare(listed.name(), from.get()) > 0)
+            .toList();
+    // The command doesn't know RetentionDays, but the newest backup has stored them.
+    Optional<RetentionDays> days =
+        all.isEmpty()
+            ? Optional.empty()
+            : catalog
+                .find(folder.scheduled().getFirst().name())
+                .flatMap(ObjectMetadata::retentionDays);
+    DueSnapshots due = new DueSnapshots(catalog, folder, days.orElse(RetentionDays.FOR_EVER));
+    Map<SnapshotName, Stay> stays =
+        Retention.of(folder.snapshots(), due.days()).stream()
+            .collect(Collectors.toMap(Stay::name, stay -> stay));
+    List<SnapshotPage.Entry> entries = new ArrayList<>();
+    for (ListedSnapshot listed : rest.subList(0, Math.min(size, rest.size()))) {
+      entry(Objects.requireNonNull(stays.get(listed.name())), due).ifPresent(entries::add);
+    }
+    Optional<String> next =
+        rest.size() > size ? Optional.of(rest.get(size).name().key()) : Optional.empty();
+    return new SnapshotPage(cluster, all.size(), entries, next);
+  }
+
+  /** Returns nothing if the snapshot has expired since the listing. */
+  private Optional<SnapshotPage.Entry> entry(Stay stay, DueSnapshots due)
+      throws IOException, InterruptedException {
+    ListedSnapshot listed = stay.snapshot();
+    Optional<BucketObject> found = catalog.find(listed.name());
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    BucketObject stored = found.get();
+    // Some stores have no tags, and read-only credentials often may not read them.
+    Optional<String> tag =
+        Task.unlessRefused(() -> catalog.retention(listed.name())).orElse(Optional.of("?"));
+    Instant end =
+        stay.expiresWith(tag)
+            ? RetentionTag.end(stay.expiryTag(), listed.storedAt(), due.days())
+            : due.end(stay, tag);
+    boolean expires =
+        Duration.between(listed.storedAt(), end).toDays() < RetentionDays.FOR_EVER.longest();
+    List<String> problems = new ArrayList<>();
+    if (!stored.isReadable()) {
+      problems.add("archived in " + stored.storageClass());
+    }
+    Optional<Receipt> receipt =
+        new StoredSnapshotCheck(catalog, _ -> {}).checkReceipt(listed.name(), stored, problems);
+    return Optional.of(
+        new SnapshotPage.Entry(
+            stored.key(),
+            ObjectMetadata.takenAt(listed.name(), stored),
+            listed.name().manual(),
+            stored.sizeBytes(),
+            listed.storageClass(),
+            tag.or(() -> stay.tier().map(tier -> expires ? tier.tagValue() : "kept")),
+            Optional.of(end).filter(_ -> expires),
+            receipt
+                .map(its -> its.content().raftIndex())
+                .or(() -> ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)),
+            stored.clusterId(),
+            problems.stream().findFirst()));
+  }
+}

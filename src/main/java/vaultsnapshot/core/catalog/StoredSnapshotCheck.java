@@ -1,0 +1,113 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.catalog.VerificationReport.Finding;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.s3.BucketObject.Availability;
+
+/**
+ * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum.
+ *
+ * @param onBytes receives the number of bytes read so far, beginning with 0
+ */
+public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes) {
+  /** The problem of a snapshot without a receipt. The snapshot itself can be good. */
+  public static final String MISSING_RECEIPT = "The receipt is missing";
+
+  /** Checks one version of a snapshot. */
+  public Finding check(SnapshotName name, BucketObject version)
+      throws IOException, InterruptedException {
+    List<String> problems = new ArrayList<>();
+    Optional<VerifiedSnapshot> content = Optional.empty();
+    if (version.isReadable()) {
+      try {
+        content = Optional.of(catalog.verify(version, onBytes));
+      } catch (DamagedArchiveException damaged) {
+        problems.add(damaged.getMessage());
+      }
+    } else {
+      problems.add(unreadableReason(version));
+    }
+    Optional<Receipt> receipt = checkReceipt(name, version, problems);
+    content.ifPresent(found -> {
+      problems.addAll(differences(version, found));
+      receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
+    });
+    return new Finding(version.key(), version.sizeBytes(), content, problems);
+  }
+
+  private static String unreadableReason(BucketObject version) {
+    return version.availability() == Availability.ARCHIVED
+        ? "The snapshot is archived in the storage class %s. Restore the object first: aws s3api restore-object"
+            .formatted(version.storageClass())
+        : "S3 is still restoring the snapshot from the storage class %s. Try again in an hour"
+            .formatted(version.storageClass());
+  }
+
+  /** Reads the receipt, and adds a problem if it is missing or describes another object. */
+  Optional<Receipt> checkReceipt(SnapshotName name, BucketObject stored, List<String> problems)
+      throws IOException, InterruptedException {
+    try {
+      Optional<Receipt> receipt = catalog.findReceipt(name);
+      problems.addAll(
+          receipt.map(found -> differences(stored, found)).orElse(List.of(MISSING_RECEIPT)));
+      return receipt;
+    } catch (InvalidInputException unreadable) {
+      problems.add(String.valueOf(unreadable.getMessage()));
+      return Optional.empty();
+    } catch (BucketException failure) {
+      // People restore an archived snapshot without its receipt.
+      if (!(failure.getCause() instanceof InvalidObjectStateException)) {
+        throw failure;
+      }
+      problems.add("The receipt is archived");
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the differences between a receipt and the object that it should describe. */
+  private static List<String> differences(BucketObject stored, Receipt receipt) {
+    List<String> differences = new ArrayList<>();
+    Receipt.StoredObject expected = receipt.object();
+    compare(differences, "key", expected.key(), stored.key());
+    compare(differences, "size", expected.sizeBytes(), stored.sizeBytes());
+    stored.crc32c().ifPresent(crc32c -> compare(differences, "CRC32C", expected.crc32c(), crc32c));
+    stored
+        .clusterId()
+        .ifPresent(
+            id -> compare(differences, "cluster ID", receipt.cluster().id().orElse("none"), id));
+    return differences;
+  }
+
+  private static List<String> differences(BucketObject stored, VerifiedSnapshot content) {
+    return stored.crc32c().stream()
+        .filter(crc32c -> !crc32c.equals(content.crc32c()))
+        .map(crc32c -> "The CRC32C is " + content.crc32c() + ", but S3 reports " + crc32c)
+        .toList();
+  }
+
+  private static List<String> differences(Receipt receipt, VerifiedSnapshot content) {
+    List<String> differences = new ArrayList<>();
+    Receipt.Content expected = receipt.content();
+    compare(differences, "SHA-256", receipt.object().sha256(), content.sha256());
+    compare(differences, "Raft index", expected.raftIndex(), content.meta().index());
+    compare(differences, "number of entries", expected.entries(), content.entries());
+    return differences;
+  }
+
+  private static void compare(
+      List<String> differences, String property, Object expected, Object actual) {
+    if (!expected.equals(actual)) {
+      differences.add("The " + property + " is " + actual + ", but the receipt says " + expected);
+    }
+  }
+}

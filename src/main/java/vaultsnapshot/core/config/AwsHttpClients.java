@@ -1,0 +1,50 @@
+package vaultsnapshot.core.config;
+
+import java.util.Map;
+import software.amazon.awssdk.http.SdkHttpService;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+import vaultsnapshot.core.errors.Problems;
+
+/** Builds HTTP clients for AWS that use the same proxies as those for Vault. */
+public final class AwsHttpClients implements SdkHttpService {
+  /** The SDK builds some clients itself, such as those that get credentials from STS and SSO. */
+  public static void useByDefault() {
+    System.setProperty("software.amazon.awssdk.http.service.impl", AwsHttpClients.class.getName());
+  }
+
+  @Override
+  public Apache5HttpClient.Builder createHttpClientBuilder() {
+    return builder();
+  }
+
+  /** Returns a builder with the proxies of this process's environment. */
+  public static Apache5HttpClient.Builder builder() {
+    return builder(System.getenv());
+  }
+
+  /**
+   * Of {@code NO_PROXY}, the SDK itself understands only exact names. It uses {@code HTTP_PROXY}
+   * also for https, so that variable stays the alternative to {@code HTTPS_PROXY}.
+   */
+  static Apache5HttpClient.Builder builder(Map<String, String> variables) {
+    Environment environment = new Environment(variables, new Problems());
+    ProxySettings http = ProxySettings.read(environment, "HTTP_PROXY");
+    ProxySettings https = ProxySettings.read(environment);
+    if (https.proxy().isEmpty()) {
+      https = http;
+    }
+    if (https.proxy().isEmpty()) {
+      // The SDK also reads proxies from Java's system properties.
+      return Apache5HttpClient.builder();
+    }
+    return Apache5HttpClient.builder()
+        .proxyConfiguration(
+            ProxyConfiguration.builder()
+                .useEnvironmentVariableValues(false)
+                .useSystemPropertyValues(false)
+                .build())
+        .httpRoutePlanner(new ProxyRoutes(https, http))
+        .credentialsProvider(ProxyRoutes.credentials(https, http));
+  }
+}

@@ -1,0 +1,45 @@
+package vaultsnapshot.core.config;
+
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * The content of a cluster's secret: how to connect and log in. {@code docs/configuration.md}
+ * explains the fields.
+ *
+ * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
+ */
+public record ClusterSecret(
+    Login login,
+    List<X509Certificate> caCertificates,
+    Optional<String> tlsServerName,
+    List<HostPattern> allowedHosts,
+    Optional<ClientCertificate> clientCertificate) {
+
+  /**
+   * Reads a secret. Use the result only if {@code problems} is empty. No problem contains a value
+   * of the secret.
+   *
+   * @param json an object of strings
+   * @param naming maps a key of the secret to the name that messages show
+   */
+  public static ClusterSecret read(String json, UnaryOperator<String> naming, Problems problems) {
+    return ClusterSecretReader.read(json, naming, problems);
+  }
+
+  /** Returns the settings for a client of the nodes at {@code addresses}. */
+  public VaultSettings settings(List<URI> addresses, ProxySettings proxy) {
+    return new VaultSettings(
+        addresses,
+        proxy,
+        caCertificates,
+        tlsServerName,
+        allowedHosts,
+        clientCertificate,
+        VaultSettings.Timeouts.DEFAULT);
+  }
+}

@@ -1,0 +1,236 @@
+package vaultsnapshot.core.config;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Reads a cluster's secret. If a value is missing or wrong, the reader adds a problem and continues
+ * with an empty text.
+ */
+final class ClusterSecretReader {
+  private static final String METHODS = "token, approle, userpass, ldap, cert, aws or jwt";
+  private static final String HEADER_TEXT = "[!-~]+";
+
+  /** Secrets of an early version can have these. VAULT_ADDR has the address now. */
+  private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
+
+  private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
+
+  /** Messages hide any other key, because it may be a secret value in the wrong place. */
+  private static final Pattern SHOWABLE_KEY = Pattern.compile("[A-Za-z_ -]{1,20}");
+
+  /**
+   * The values by the letters of their keys, because people also write {@code roleId} or {@code
+   * ROLE_ID}.
+   */
+  private final JsonObject json = new JsonObject();
+
+  /** The keys that nothing has read yet, as the user wrote them, by their letters. */
+  private final Map<String, String> unused = new LinkedHashMap<>();
+
+  private final UnaryOperator<String> naming;
+  private final Problems problems;
+  private final Set<String> usedKeys = new TreeSet<>();
+
+  private ClusterSecretReader(UnaryOperator<String> naming, Problems problems) {
+    this.naming = naming;
+    this.problems = problems;
+  }
+
+  /** Reads the secret. Use the result only if {@code problems} is empty. */
+  static ClusterSecret read(String text, UnaryOperator<String> naming, Problems problems) {
+    Optional<JsonObject> json = Json.handWritten(text);
+    if (json.isEmpty()) {
+      problems.add(
+          "The AWS secret",
+          "isn't a JSON object, or has a key twice. Use for example {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells remove the quotes");
+    }
+    ClusterSecretReader reader = new ClusterSecretReader(naming, problems);
+    json.ifPresent(object -> object.entrySet().forEach(reader::add));
+    return json.isEmpty() ? reader.connection(new Login.Token(new Secret(""))) : reader.secret();
+  }
+
+  /** Empty values, which Terraform writes, count as absent. */
+  private void add(Map.Entry<String, JsonElement> member) {
+    String key = letters(member.getKey());
+    JsonElement value = member.getValue();
+    if (value.isJsonPrimitive()) {
+      value = new JsonPrimitive(value.getAsString());
+    } else if (value.isJsonArray() && LISTS.contains(key)) {
+      value =
+          new JsonPrimitive(
+              value.getAsJsonArray().asList().stream()
+                  .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
+                  .collect(Collectors.joining(",")));
+    }
+    if (FORMER_KEYS.contains(member.getKey())
+        || value.isJsonNull()
+        || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
+      return;
+    }
+    if (json.has(key) && !json.get(key).equals(value)) {
+      problems.add(show(member.getKey()), "is there twice, with different values. Remove one");
+    }
+    json.add(key, value);
+    unused.put(key, member.getKey());
+  }
+
+  private String show(String key) {
+    return SHOWABLE_KEY.matcher(key).matches() ? naming.apply(key) : "(hidden)";
+  }
+
+  private boolean has(String key) {
+    return json.has(letters(key));
+  }
+
+  private static String letters(String key) {
+    return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
+  }
+
+  private ClusterSecret secret() {
+    String method =
+        text("method").map(name -> name.toLowerCase(Locale.ROOT)).orElseGet(this::inferMethod);
+    ClusterSecret secret = connection(login(method));
+    List<String> unusable = unused.values().stream().map(this::show).toList();
+    if (!unusable.isEmpty()) {
+      problems.add(
+          "The login method " + method,
+          "doesn't use %s. It uses %s. Other methods need role_id, username, client_cert, jwt or token"
+              .formatted(Problems.firstOf(unusable, ", "), String.join(", ", usedKeys)));
+    }
+    return secret;
+  }
+
+  private ClusterSecret connection(Login login) {
+    return new ClusterSecret(
+        login,
+        certificates("ca_cert"),
+        text("tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?", "a host name"),
+        text("allowed_hosts").stream()
+            .flatMap(hosts -> Stream.of(hosts.split(",")))
+            .flatMap(host ->
+                HostPattern.read(naming.apply("allowed_hosts"), host.strip(), problems).stream())
+            .toList(),
+        clientCertificate(login instanceof Login.Cert));
+  }
+
+  private Optional<ClientCertificate> clientCertificate(boolean required) {
+    List<X509Certificate> chain = certificates("client_cert");
+    Optional<String> key = text("client_key");
+    if (!has("client_cert") && key.isEmpty() && !required) {
+      return Optional.empty();
+    }
+    for (String name : List.of("client_cert", "client_key")) {
+      if (!has(name)) {
+        problems.add(naming.apply(name), "is missing. A client certificate needs both");
+      }
+    }
+    return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
+        .filter(_ -> !chain.isEmpty())
+        .map(privateKey -> new ClientCertificate(chain, privateKey));
+  }
+
+  private List<X509Certificate> certificates(String key) {
+    return text(key)
+        .map(pem -> Pem.certificates(naming.apply(key), pem, problems))
+        .orElse(List.of());
+  }
+
+  /** Returns the method that the keys imply. A user name means userpass, not ldap. */
+  private String inferMethod() {
+    if (has("token")) {
+      return "token";
+    } else if (has("role_id")) {
+      return "approle";
+    } else if (has("username")) {
+      return "userpass";
+    } else if (has("jwt")) {
+      return "jwt";
+    } else if (has("client_cert")) {
+      return "cert";
+    }
+    return "aws";
+  }
+
+  private Login login(String method) {
+    String mount = text("mount").orElse(method).replaceFirst("^/?auth/", "");
+    return switch (method) {
+      case "token" ->
+          new Login.Token(
+              new Secret(
+                  text("token", HEADER_TEXT, "a token without blanks")
+                      .orElseGet(() -> missing("token", method))));
+      case "approle" ->
+          new Login.AppRole(mount, required("role_id", method), text("secret_id").map(Secret::new));
+      case "userpass" -> new Login.Userpass(mount, required("username", method), password(method));
+      case "ldap" -> new Login.Ldap(mount, required("username", method), password(method));
+      case "cert" -> new Login.Cert(mount, text("role"));
+      case "aws" ->
+          new Login.Aws(
+              mount,
+              text("role"),
+              text("server_id", HEADER_TEXT, "a text without blanks"),
+              text("sts_region", "[a-z]{2,3}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"));
+      case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
+      default -> {
+        problems.add(naming.apply("method"), "must be " + METHODS);
+        unused.clear();
+        yield new Login.Token(new Secret(""));
+      }
+    };
+  }
+
+  /**
+   * Returns the password with its leading and trailing blanks, which may be part of it. Line breaks
+   * at its end come from files and commands.
+   */
+  private Secret password(String method) {
+    required("password", method);
+    return new Secret(Json.text(json, "password").orElse("").replaceFirst("[\\r\\n]+$", ""));
+  }
+
+  private String required(String key, String method) {
+    return text(key).orElseGet(() -> missing(key, method));
+  }
+
+  private String missing(String key, String method) {
+    if (!has(key)) {
+      problems.add(naming.apply(key), "is missing. The login method " + method + " needs it");
+    }
+    return "";
+  }
+
+  private Optional<String> text(String key, String pattern, String expected) {
+    Optional<String> text = text(key);
+    if (text.isPresent() && !text.get().matches(pattern)) {
+      problems.add(naming.apply(key), "must be " + expected);
+      return Optional.empty();
+    }
+    return text;
+  }
+
+  private Optional<String> text(String key) {
+    usedKeys.add(key);
+    unused.remove(letters(key));
+    Optional<String> text = Json.text(json, letters(key)).map(String::strip);
+    if (has(key) && text.isEmpty()) {
+      problems.add(naming.apply(key), "must be a text");
+    }
+    return text;
+  }
+}

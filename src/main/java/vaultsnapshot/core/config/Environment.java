@@ -1,0 +1,41 @@
+package vaultsnapshot.core.config;
+
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * The environment variables, and the problems found while reading them. Reading continues after a
+ * problem, so that one message can report all of them.
+ */
+public record Environment(Map<String, String> variables, Problems problems) {
+
+  /** Returns the value without surrounding blanks, or empty if it is unset or blank. */
+  public Optional<String> text(String name) {
+    return Optional.ofNullable(variables.get(name))
+        .map(String::strip)
+        .filter(value -> !value.isEmpty());
+  }
+
+  /**
+   * Returns the value. If it is unset, adds a problem and returns an empty text.
+   *
+   * @param description what the variable contains, such as "the name of the S3 bucket"
+   */
+  public String required(String name, String description) {
+    return text(name)
+        .orElseGet(() -> {
+          problems.add(name, "isn't set. Set it to " + description);
+          return "";
+        });
+  }
+
+  /**
+   * Adds the problem that a variable has a wrong value, which must not be a secret.
+   *
+   * @param advice continues the sentence after the value
+   */
+  void refuse(String name, String advice) {
+    problems.add(name, "is '" + text(name).orElse("") + "'" + advice);
+  }
+}

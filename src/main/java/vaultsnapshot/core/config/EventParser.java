@@ -1,0 +1,104 @@
+package vaultsnapshot.core.config;
+
+import com.amazonaws.services.lambda.runtime.events.ScheduledEvent;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.joda.time.DateTime;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Converts the text of an event to AWS's event type. That type drops all keys that it doesn't know,
+ * so this class moves or refuses them first.
+ *
+ * @param detailKeys the keys that may also stand outside of {@code detail}
+ * @param advice how to run the function without an event's keys
+ */
+record EventParser(Set<String> detailKeys, String advice, Problems problems) {
+  /** The keys of all events from EventBridge. */
+  private static final Set<String> ENVELOPE =
+      Set.of(
+          "version",
+          "id",
+          "detail-type",
+          "source",
+          "account",
+          "time",
+          "region",
+          "resources",
+          "replay-name",
+          "detail");
+
+  /** The keys of the console's default test event. */
+  private static final String TEST_KEY = "key[1-3]";
+
+  /** Parses an event. Use the result only if there are no problems. */
+  ScheduledEvent parse(String text) {
+    JsonObject json = object("The event", text);
+    ScheduledEvent event = new ScheduledEvent();
+    event.setDetail(Json.map(detail(json).toString()));
+    Optional<String> source = Json.text(json, "source");
+    source.ifPresentOrElse(event::setSource, () -> checkKeys(json.keySet()));
+    Optional.ofNullable(json.get("time")).flatMap(this::time).ifPresent(event::setTime);
+    return event;
+  }
+
+  private JsonObject detail(JsonObject event) {
+    JsonObject detail = object("detail", String.valueOf(event.get("detail")));
+    for (String key : detailKeys) {
+      if (event.has(key) && detail.has(key)) {
+        problems.add(key, "is there twice. Keep the one in detail");
+      } else if (event.has(key)) {
+        detail.add(key, event.get(key));
+      }
+    }
+    return detail;
+  }
+
+  /** EventBridge Scheduler sends {@code detail} as a text. */
+  private JsonObject object(String subject, String text) {
+    if (isEmpty(text)) {
+      return new JsonObject();
+    }
+    return Json.handWritten(text)
+        .orElseGet(() -> {
+          problems.add(subject, "isn't a JSON object. " + advice);
+          return new JsonObject();
+        });
+  }
+
+  /** Refuses what other AWS services send, and misspelled keys. */
+  private void checkKeys(Set<String> keys) {
+    List<String> unknown =
+        keys.stream()
+            .filter(key -> !ENVELOPE.contains(key) && !detailKeys.contains(key))
+            .filter(key -> !key.matches(TEST_KEY))
+            .toList();
+    if (!unknown.isEmpty()) {
+      problems.add(
+          "The event",
+          "has unknown keys: %s. %s. If another AWS service sends this event, remove its trigger"
+              .formatted(Problems.firstOf(unknown, ", "), advice));
+    }
+  }
+
+  private Optional<DateTime> time(JsonElement time) {
+    String text = time.isJsonPrimitive() ? time.getAsString() : time.toString();
+    if (isEmpty(text)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(DateTime.parse(text.strip().replace(' ', 'T')));
+    } catch (IllegalArgumentException unreadable) {
+      problems.add("time", "is '" + text + "'. Use a time such as 2026-11-23T02:00:00Z");
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isEmpty(String json) {
+    return List.of("", "null", "\"\"").contains(json.strip());
+  }
+}

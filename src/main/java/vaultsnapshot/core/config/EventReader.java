@@ -1,0 +1,152 @@
+package vaultsnapshot.core.config;
+
+import com.amazonaws.services.lambda.runtime.events.ScheduledEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.config.BackupRequest.Action;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * Reads and validates the events of both functions: the {@code time}, and {@code label} and {@code
+ * action}, in {@code detail} or outside of it. Use a result only if there are no problems.
+ */
+public final class EventReader {
+  private static final String LABEL = "label";
+  private static final String ACTION = "action";
+
+  /** An early version only backed up a rebuilt cluster with this key. */
+  private static final String FORMER_KEY = "acceptRebuild";
+
+  private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
+
+  /** The clocks of EventBridge and of this machine may differ. */
+  public static final Duration FUTURE_TOLERANCE = Duration.ofMinutes(5);
+
+  /**
+   * Lambda delivers events up to six hours late. So an older one comes from a person, such as the
+   * console's test event, whose time is in 1970.
+   */
+  public static final Duration MAX_DELAY = Duration.ofDays(1);
+
+  private final ScheduledEvent event;
+  private final Map<String, Object> detail;
+  private final Problems problems;
+
+  private EventReader(String event, String advice, Problems problems, String... keys) {
+    Set<String> known = new TreeSet<>(Set.of(keys));
+    this.event = new EventParser(known, advice, problems).parse(event);
+    this.detail = this.event.getDetail();
+    this.problems = problems;
+    checkSource(advice);
+    checkKeys(known);
+  }
+
+  /**
+   * Reads an event of the snapshot function.
+   *
+   * <p>An event with a time and no label is a scheduled backup. An event with neither is a manual
+   * backup. Without a time, or with one of more than a day ago, the snapshot is named after the
+   * current time.
+   *
+   * @param requestId Lambda's id of the invocation
+   */
+  public static BackupRequest readBackupRequest(
+      String event, String requestId, Instant now, Problems problems) {
+    return new EventReader(event, "To back up now, send {}", problems, LABEL, ACTION)
+        .backupRequest(requestId, now);
+  }
+
+  /** Reads an event of the audit function. */
+  public static AuditAction readAuditAction(String event, Problems problems) {
+    EventReader reader = new EventReader(event, "To audit now, send {}", problems, ACTION);
+    return reader.action("audit", "age").equals("age") ? AuditAction.AGE : AuditAction.AUDIT;
+  }
+
+  private BackupRequest backupRequest(String requestId, Instant now) {
+    Action action = action("backup", "check").equals("check") ? Action.CHECK : Action.BACKUP;
+    if (action == Action.CHECK && detail.size() > 1) {
+      problems.add(
+          "detail.action", "is \"check\", which allows no other fields in detail. Remove them");
+    }
+    Optional<Instant> time = time(now);
+    Optional<String> label = label();
+    boolean needsLabel = action == Action.BACKUP && time.isEmpty() && label.isEmpty();
+    Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_DELAY)));
+    return new BackupRequest(
+        action,
+        (oldTime.isPresent() ? now : time.orElse(now)).truncatedTo(ChronoUnit.SECONDS),
+        oldTime,
+        needsLabel ? Optional.of(BackupRequest.MANUAL_LABEL) : label,
+        requestId);
+  }
+
+  /**
+   * Refuses events from other services. If a notification of the bucket triggered the function,
+   * each backup would start the next one.
+   */
+  private void checkSource(String advice) {
+    String source = event.getSource();
+    if (source != null && !SCHEDULES.contains(source)) {
+      problems.add(
+          "source",
+          "is '%s', but only schedules may trigger this function. Remove the trigger that sends this event. %s"
+              .formatted(source, advice));
+    }
+  }
+
+  private void checkKeys(Set<String> known) {
+    Set<String> unknown = new TreeSet<>(detail.keySet());
+    unknown.removeAll(known);
+    unknown.remove(FORMER_KEY);
+    if (!unknown.isEmpty()) {
+      problems.add(
+          "detail",
+          "has unknown keys: %s. Use only %s"
+              .formatted(Problems.firstOf(unknown, ", "), String.join(", ", known)));
+    }
+  }
+
+  private Optional<Instant> time(Instant now) {
+    Optional<Instant> time =
+        Optional.ofNullable(event.getTime()).map(given -> Instant.ofEpochMilli(given.getMillis()));
+    time.filter(given -> given.isAfter(now.plus(FUTURE_TOLERANCE)))
+        .ifPresent(given ->
+            problems.add(
+                "time",
+                "is " + given + ", which is in the future. Remove time to take a backup now"));
+    return time;
+  }
+
+  private String action(String defaultAction, String otherAction) {
+    Object action = value(ACTION).orElse(defaultAction);
+    if (!action.equals(defaultAction) && !action.equals(otherAction)) {
+      problems.add(
+          "detail.action",
+          "is '" + action + "'. Use \"" + defaultAction + "\" or \"" + otherAction + '"');
+    }
+    return action.toString();
+  }
+
+  private Optional<String> label() {
+    Optional<Object> label = value(LABEL);
+    label
+        .filter(given -> !(given instanceof String text && StorageSettings.isValidLabel(text)))
+        .ifPresent(given ->
+            problems.add(
+                "detail.label",
+                "is '%s'. Use a string of 1 to 63 characters a-z, 0-9 and -, without - at the start"
+                    .formatted(given)));
+    return label.map(Object::toString);
+  }
+
+  private Optional<Object> value(String key) {
+    return Optional.ofNullable(detail.get(key))
+        .map(value -> value instanceof String text ? text.strip() : value)
+        .filter(value -> !value.equals(""));
+  }
+}

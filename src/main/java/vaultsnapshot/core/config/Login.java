@@ -1,0 +1,47 @@
+package vaultsnapshot.core.config;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The login to a cluster. Each record is one login method. {@code mount} is the path of the auth
+ * method, without {@code auth/}.
+ *
+ * <p>{@link ClusterSecretReader} reads a method's keys, and {@code LoginApi} sends its request.
+ */
+public sealed interface Login {
+  /** Returns the method's name, such as {@code approle}. */
+  default String method() {
+    return getClass().getSimpleName().toLowerCase(Locale.ROOT);
+  }
+
+  /** A token that you provide. The program never revokes it. */
+  record Token(Secret token) implements Login {}
+
+  /** An AppRole login. A role with {@code bind_secret_id=false} needs no secret id. */
+  record AppRole(String mount, String roleId, Optional<Secret> secretId) implements Login {}
+
+  /** A login with a user name and password that Vault stores. */
+  record Userpass(String mount, String username, Secret password) implements Login {}
+
+  /** A login with a user name and password of an LDAP directory. */
+  record Ldap(String mount, String username, Secret password) implements Login {}
+
+  /** A login with the client certificate of the TLS connection. */
+  record Cert(String mount, Optional<String> role) implements Login {}
+
+  /**
+   * A login with the function's IAM role. The function signs a GetCallerIdentity request, and Vault
+   * sends it to STS.
+   *
+   * @param serverId the value of the header X-Vault-AWS-IAM-Server-ID, if Vault requires it
+   * @param stsRegion the Region of the STS endpoint; empty for the global one, which needs a
+   *     signature for us-east-1
+   */
+  record Aws(
+      String mount, Optional<String> role, Optional<String> serverId, Optional<String> stsRegion)
+      implements Login {}
+
+  /** A login with a JSON web token. */
+  record Jwt(String mount, Optional<String> role, Secret jwt) implements Login {}
+}

@@ -1,0 +1,92 @@
+package vaultsnapshot.core.config;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClientBuilder;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
+import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.MissingAwsCredentials;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * Reads a cluster's secret from Secrets Manager.
+ *
+ * @param secretId the secret's name or ARN
+ */
+public record SecretStore(SecretsManagerClient client, String secretId) implements SecretSource {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(15);
+
+  /** Returns a new client for the Region of the secret. The caller must close it. */
+  public static SecretsManagerClient client(String secretId) {
+    SecretsManagerClientBuilder builder =
+        SecretsManagerClient.builder()
+            .httpClientBuilder(
+                AwsHttpClients.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(SOCKET_TIMEOUT));
+    Arn.tryFromString(secretId).flatMap(Arn::region).map(Region::of).ifPresent(builder::region);
+    return builder.build();
+  }
+
+  @Override
+  public ClusterSecret read(Instant deadline) throws ExplainedException {
+    Problems problems = new Problems();
+    ClusterSecret secret = ClusterSecret.read(text(fetch(deadline)), "'%s'"::formatted, problems);
+    problems.throwIfAny("The AWS secret " + secretId);
+    return secret;
+  }
+
+  private GetSecretValueResponse fetch(Instant deadline) throws ExplainedException {
+    Duration remaining = Duration.between(Instant.now(), deadline);
+    if (!remaining.isPositive()) {
+      throw new ExplainedException(
+          "The AWS secret %s wasn't read, because the run's time was used up. The log shows how long each stage took."
+              .formatted(secretId));
+    }
+    try {
+      return client.getSecretValue(request ->
+          request.secretId(secretId).overrideConfiguration(call -> call.apiCallTimeout(remaining)));
+    } catch (AwsServiceException error) {
+      String description = new AwsAnswer(error).describe();
+      throw failure(description + advice(description), error);
+    } catch (SdkClientException failure) {
+      throw failure(
+          MissingAwsCredentials.explainMissing(failure)
+              .orElseGet(() ->
+                  "%s. A function in a VPC needs a NAT gateway or the interface endpoint 'secretsmanager', and a security group that allows port 443"
+                      .formatted(failure.getMessage())),
+          failure);
+    }
+  }
+
+  private static String text(GetSecretValueResponse response) {
+    return Optional.ofNullable(response.secretString())
+        .map(TextDecoder::repair)
+        .orElseGet(() -> TextDecoder.decode(response.secretBinary().asByteArray()));
+  }
+
+  private ExplainedException failure(String reason, Exception cause) {
+    return new ExplainedException(
+        "The AWS secret " + secretId + " couldn't be read: " + reason + ".", cause);
+  }
+
+  private static String advice(String description) {
+    if (description.contains("staging label")) {
+      return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
+    } else if (description.startsWith("ResourceNotFoundException")) {
+      return ". Correct CREDENTIALS_SECRET. For a secret in another account or Region, use the full ARN";
+    } else if (description.startsWith("AccessDenied")
+        || description.startsWith("DecryptionFailure")) {
+      return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key, and that CredentialsSecretArn ends with the secret's six random characters";
+    }
+    return "";
+  }
+}

@@ -1,0 +1,88 @@
+package vaultsnapshot.core.config;
+
+import java.util.Optional;
+
+/**
+ * The bucket for the snapshots.
+ *
+ * @param cluster the name of the cluster, which is also its folder in the bucket; empty for the
+ *     whole bucket
+ * @param parentFolder the folder above the cluster's, with a slash at its end. Only stacks of an
+ *     early version have one
+ * @param pathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
+ * @param kmsKeyArn the key that should encrypt the snapshots, from the stack's EncryptionKey
+ * @param onlyAdministratorsDelete whether the bucket policy should protect the snapshots, because
+ *     the stack has AdministratorArns
+ * @param retentionDays how long to keep snapshots; absent on the command line, and in stacks of
+ *     earlier versions
+ */
+public record StorageSettings(
+    String bucket,
+    String cluster,
+    Optional<String> parentFolder,
+    boolean pathStyle,
+    Optional<String> kmsKeyArn,
+    boolean onlyAdministratorsDelete,
+    Optional<RetentionDays> retentionDays) {
+  private static final String BUCKET = "SNAPSHOT_BUCKET";
+  private static final String CLUSTER = "CLUSTER_NAME";
+
+  /** Expects no key and no administrators, as on the command line. */
+  public StorageSettings(String bucket, String cluster, boolean pathStyle) {
+    this(bucket, cluster, Optional.empty(), pathStyle, Optional.empty(), false, Optional.empty());
+  }
+
+  /** Returns whether {@code name} is a valid cluster name. */
+  public static boolean isValidClusterName(String name) {
+    return name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
+  }
+
+  /** Returns whether {@code text} is a valid label for a manual snapshot. */
+  public static boolean isValidLabel(String text) {
+    return text.matches("[a-z0-9][a-z0-9-]{0,62}");
+  }
+
+  /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
+  public static StorageSettings read(Environment environment) {
+    StorageSettings settings = readWithOptionalCluster(environment);
+    environment.required(CLUSTER, "the cluster's folder in the bucket");
+    return settings;
+  }
+
+  /** Like {@link #read}, for commands that write nothing to the bucket. */
+  public static StorageSettings readWithOptionalCluster(Environment environment) {
+    String bucket = environment.required(BUCKET, "the name of the S3 bucket");
+    if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
+      environment.refuse(BUCKET, ", which isn't a bucket name. Use a name such as vault-snapshots");
+    }
+    String cluster = environment.text(CLUSTER).orElse("");
+    if (!cluster.isEmpty() && !isValidClusterName(cluster)) {
+      environment.refuse(
+          CLUSTER,
+          ". Use up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit");
+    }
+    return new StorageSettings(
+        bucket,
+        cluster,
+        environment.text("SNAPSHOT_PREFIX").map(folder -> folder.replaceFirst("/?$", "/")),
+        environment.text("S3_PATH_STYLE").filter("true"::equalsIgnoreCase).isPresent(),
+        environment.text("ENCRYPTION_KEY").filter(key -> key.startsWith("arn:")),
+        environment.text("ONLY_ADMINISTRATORS_DELETE").equals(Optional.of("true")),
+        RetentionDays.read(environment));
+  }
+
+  /** Returns the start of all keys of this cluster, such as {@code production/}. */
+  public String keyPrefix() {
+    return cluster.isEmpty() ? "" : cluster + "/";
+  }
+
+  /** Returns the {@code s3://} address of an object. */
+  public String location(String key) {
+    return "s3://" + bucket + "/" + fullKey(key);
+  }
+
+  /** Adds the parent folder. Only requests to S3 and printed commands need it. */
+  public String fullKey(String key) {
+    return parentFolder.orElse("") + key;
+  }
+}

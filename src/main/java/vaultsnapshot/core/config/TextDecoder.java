@@ -1,0 +1,42 @@
+package vaultsnapshot.core.config;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+import java.util.regex.Pattern;
+
+/** Decodes texts as editors and Windows shells save them. The texts must begin with ASCII. */
+public final class TextDecoder {
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+  /** The byte order marks of UTF-8 and UTF-16 if a program takes them for Windows-1252. */
+  private static final Pattern MISREAD_MARK =
+      Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
+
+  private TextDecoder() {}
+
+  /** Decodes UTF-8 or UTF-16, and removes the byte order mark. */
+  public static String decode(byte[] bytes) {
+    String text = new String(bytes, charset(bytes));
+    return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+  }
+
+  /**
+   * Repairs a text that the AWS CLI read from a file. It keeps byte order marks, and on Windows it
+   * takes every file for Windows-1252.
+   */
+  static String repair(String text) {
+    boolean misread = MISREAD_MARK.matcher(text).matches();
+    return decode(text.getBytes(misread ? Charset.forName("windows-1252") : UTF_8));
+  }
+
+  /** In UTF-16, one byte of each ASCII character is zero. */
+  private static Charset charset(byte[] bytes) {
+    if (bytes.length >= 2 && (bytes[0] == 0 || bytes[0] == (byte) 0xFE)) {
+      return UTF_16BE;
+    }
+    return bytes.length >= 2 && (bytes[1] == 0 || bytes[0] == (byte) 0xFF) ? UTF_16LE : UTF_8;
+  }
+}

@@ -1,0 +1,108 @@
+package vaultsnapshot.core.config;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * Reads addresses of nodes and load balancers. Every result has a lower-case host, an explicit port
+ * and no path, so that different spellings of an address are equal.
+ */
+public final class VaultAddressParser {
+  private static final String VARIABLE = "VAULT_ADDR";
+  private static final String EXAMPLE = "an address such as https://vault.example.com:8200";
+
+  /** Hosts may contain an underscore, which {@link URI#getHost} doesn't read. */
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::(\\d{0,5}))?");
+
+  /** Checks only the text, because a DNS server must not decide which host is local. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1]|\\[0:0:0:0:0:0:0:1]");
+
+  private VaultAddressParser() {}
+
+  /** Reads the addresses in {@code VAULT_ADDR}, which are separated by commas. */
+  public static List<URI> read(Environment environment) {
+    return Stream.of(environment.required(VARIABLE, EXAMPLE).split("[,\\s]+"))
+        .filter(text -> !text.isEmpty())
+        .flatMap(text -> read(text, environment.problems()).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<URI> read(String text, Problems problems) {
+    try {
+      return Optional.of(parse(text));
+    } catch (UnusableAddressException unusable) {
+      // Text with an @ can contain a password.
+      String shown = text.contains("@") ? "an address" : "'" + text + "'";
+      problems.add(
+          VARIABLE, "is %s, which %s. Use %s".formatted(shown, unusable.getMessage(), EXAMPLE));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the address in {@code text}.
+   *
+   * @throws UnusableAddressException if it isn't valid. The message continues the sentence "The
+   *     address ..." and doesn't contain the address
+   */
+  public static URI parse(String text) throws UnusableAddressException {
+    rejectIf(text.contains("@"), "has a user name or password in it");
+    rejectIf(!text.contains("://"), "lacks https:// at its start");
+    URI uri = uri(text);
+    rejectIf(uri.getRawQuery() != null || uri.getRawFragment() != null, "has a query or fragment");
+    Matcher authority =
+        HOST_AND_PORT.matcher(Optional.ofNullable(uri.getRawAuthority()).orElse(""));
+    rejectIf(!authority.matches(), "has no valid host and port");
+    String path = uri.getRawPath();
+    rejectIf(!path.isEmpty() && !path.equals("/"), "has a path, which isn't supported");
+    String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
+    boolean http = scheme.equals("http");
+    rejectIf(!http && !scheme.equals("https"), "is not https");
+    rejectIf(http && !isLoopback(uri), "uses http, which isn't encrypted");
+    String digits = Optional.ofNullable(authority.group(2)).orElse("");
+    int port = digits.isEmpty() ? http ? 80 : 443 : Integer.parseInt(digits);
+    rejectIf(port == 0 || port > 65_535, "has a port out of range");
+    return URI.create(scheme + "://" + authority.group(1).toLowerCase(Locale.ROOT) + ":" + port);
+  }
+
+  /** Returns the host of an address, also if it contains an underscore. */
+  public static String host(URI address) {
+    return address.getRawAuthority().replaceFirst(":\\d*$", "");
+  }
+
+  /** Returns whether the host is this machine. */
+  public static boolean isLoopback(URI address) {
+    return LOOPBACK.matcher(host(address).toLowerCase(Locale.ROOT)).matches();
+  }
+
+  private static URI uri(String text) throws UnusableAddressException {
+    try {
+      return new URI(text);
+    } catch (URISyntaxException unreadable) {
+      throw new UnusableAddressException("is not a URL (" + unreadable.getReason() + ")");
+    }
+  }
+
+  private static void rejectIf(boolean condition, String reason) throws UnusableAddressException {
+    if (condition) {
+      throw new UnusableAddressException(reason);
+    }
+  }
+
+  /** Reports why an address can't be used. */
+  public static final class UnusableAddressException extends Exception {
+    UnusableAddressException(String reason) {
+      super(reason);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package vaultsnapshot.core.errors;
+
+import java.util.Optional;
+import java.util.function.Function;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+
+/** An error that an AWS service returned. The SDK has null for each part that is missing. */
+public record AwsAnswer(AwsServiceException error) {
+  /** Returns the error code, or for example {@code HTTP 403}, because answers to HEAD have none. */
+  public String code() {
+    return part(AwsErrorDetails::errorCode)
+        .filter(code -> !code.isBlank())
+        .orElse("HTTP " + error.statusCode());
+  }
+
+  public String message() {
+    return part(AwsErrorDetails::errorMessage).orElse("");
+  }
+
+  public Optional<String> header(String name) {
+    return part(AwsErrorDetails::sdkHttpResponse).flatMap(all -> all.firstMatchingHeader(name));
+  }
+
+  private <T> Optional<T> part(Function<AwsErrorDetails, T> part) {
+    return Optional.ofNullable(error.awsErrorDetails()).map(part);
+  }
+
+  public String describe() {
+    String message = message().isBlank() ? "" : " '" + message() + "'";
+    String status = code().startsWith("HTTP ") ? "" : "HTTP " + error.statusCode() + ", ";
+    String requestId = Optional.ofNullable(error.requestId()).orElse("none");
+    return code() + message + " (" + status + "request id " + requestId + ")";
+  }
+}

@@ -1,0 +1,5 @@
+/** Failures that a user can fix. Their messages say what failed, why, and what to do. */
+@NullMarked
+package vaultsnapshot.core.errors;
+
+import org.jspecify.annotations.NullMarked;

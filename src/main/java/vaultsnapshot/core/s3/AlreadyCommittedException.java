@@ -1,0 +1,20 @@
+package vaultsnapshot.core.s3;
+
+/** Another run, or an earlier attempt of this run, has stored a snapshot under the same key. */
+public final class AlreadyCommittedException extends BucketException {
+  private final BucketObject existing;
+
+  AlreadyCommittedException(BucketObject existing, Throwable cause) {
+    super(
+        "%s: run '%s' has already stored a snapshot of %s bytes under this key. It was not overwritten"
+            .formatted(
+                existing.location(), existing.runId().orElse("unknown"), existing.sizeBytes()),
+        false,
+        cause);
+    this.existing = existing;
+  }
+
+  public BucketObject existing() {
+    return existing;
+  }
+}

@@ -1,0 +1,524 @@
+package vaultsnapshot.core.s3;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
+import software.amazon.awssdk.services.s3.model.ChecksumMode;
+import software.amazon.awssdk.services.s3.model.ChecksumType;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.GetBucketEncryptionRequest;
+import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationRequest;
+import software.amazon.awssdk.services.s3.model.GetBucketPolicyRequest;
+import software.amazon.awssdk.services.s3.model.GetBucketPolicyResponse;
+import software.amazon.awssdk.services.s3.model.GetBucketVersioningRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectTaggingRequest;
+import software.amazon.awssdk.services.s3.model.GetPublicAccessBlockRequest;
+import software.amazon.awssdk.services.s3.model.GetPublicAccessBlockResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
+import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectTaggingRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.S3Request;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryptionByDefault;
+import software.amazon.awssdk.services.s3.model.Tag;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
+import software.amazon.awssdk.services.s3.model.UploadPartResponse;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.stream.Crc32c;
+
+/**
+ * The bucket with the snapshots. Each method sends one kind of request to S3.
+ *
+ * <p>The SDK repeats failed requests until the deadline. A failure says what to do.
+ *
+ * @param s3 stays open
+ */
+public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
+  /** Each attempt to send a part has this time, plus one second per MiB. */
+  private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final int MIB = 1 << 20;
+  private static final int MAX_TEXT_BYTES = MIB;
+
+  /** S3 answers HEAD without a body, so it gives no reason for these. */
+  private static final Set<Integer> UNEXPLAINED_STATUSES = Set.of(400, 403);
+
+  /** Returns the same bucket with another deadline. */
+  public Bucket until(Instant other) {
+    return new Bucket(s3, settings, other);
+  }
+
+  /**
+   * Returns the current version of an object, or nothing if it doesn't exist. S3 answers the same
+   * if the bucket doesn't exist.
+   */
+  public Optional<BucketObject> head(String key) throws BucketException, InterruptedException {
+    HeadObjectRequest request =
+        HeadObjectRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .checksumMode(ChecksumMode.ENABLED)
+            .build();
+    try {
+      Optional<HeadObjectResponse> head = find(request, s3::headObject);
+      return head.isEmpty()
+          ? Optional.empty()
+          : Optional.of(BucketObject.of(settings, key, head.get()));
+    } catch (BucketException refused) {
+      throw UNEXPLAINED_STATUSES.contains(refused.status()) ? explainByGet(key, refused) : refused;
+    }
+  }
+
+  /** Returns whether an object existed and was deleted. Only buckets with versions know this. */
+  public boolean isDeleted(String key) throws BucketException, InterruptedException {
+    HeadObjectRequest request =
+        HeadObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key)).build();
+    try {
+      send(request, s3::headObject);
+      return false;
+    } catch (BucketException failure) {
+      return requireMissing(request, failure).header("x-amz-delete-marker").isPresent();
+    }
+  }
+
+  /**
+   * Sends a GET for the same object. It needs the same permissions, and only its answer has a body
+   * in which S3 can give a reason.
+   */
+  private BucketException explainByGet(String key, BucketException refused)
+      throws InterruptedException {
+
+    try {
+      find(get(key).range("bytes=0-0").build(), s3::getObject)
+          .ifPresent(ResponseInputStream::abort);
+      return refused;
+    } catch (BucketException failure) {
+      if (failure.canRetry()) {
+        refused.addSuppressed(failure);
+        return refused;
+      }
+      failure.addSuppressed(refused);
+      return failure;
+    }
+  }
+
+  /** Opens exactly this version, from a byte to its end. The caller closes the stream. */
+  ResponseInputStream<GetObjectResponse> open(BucketObject version, long from)
+      throws BucketException, InterruptedException {
+    GetObjectRequest.Builder request = get(version.key()).ifMatch(version.eTag());
+    return send((from > 0 ? request.range("bytes=" + from + "-") : request).build(), s3::getObject);
+  }
+
+  /** Returns a small object as text, or nothing if it doesn't exist. */
+  public Optional<String> text(String key) throws BucketException, InterruptedException {
+    return text(key, MAX_TEXT_BYTES);
+  }
+
+  /** Returns an object as text, or nothing if it doesn't exist. Fails if it is larger. */
+  public Optional<String> text(String key, int maxBytes)
+      throws BucketException, InterruptedException {
+    Optional<ResponseInputStream<GetObjectResponse>> found = find(get(key).build(), s3::getObject);
+    return found.isEmpty() ? Optional.empty() : Optional.of(readText(key, found.get(), maxBytes));
+  }
+
+  private String readText(String key, ResponseInputStream<GetObjectResponse> body, int maxBytes)
+      throws BucketException {
+    try (body) {
+      byte[] bytes = body.readNBytes(maxBytes + 1);
+      if (bytes.length <= maxBytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+      }
+      // Otherwise, closing it would read the rest of the object.
+      body.abort();
+    } catch (IOException | SdkException failure) {
+      throw BucketException.temporary(
+          "%s: the connection broke before all %s bytes were read: %s"
+              .formatted(settings.location(key), body.response().contentLength(), failure),
+          failure);
+    }
+    throw new BucketException(
+        "%s: the object is larger than the maximum of %s bytes. Check what wrote it"
+            .formatted(settings.location(key), maxBytes));
+  }
+
+  /** Stores a JSON text. Fails if the key exists. */
+  public void put(String key, String json) throws BucketException, InterruptedException {
+    PutObjectRequest request =
+        PutObjectRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .contentType("application/json")
+            .checksumCRC32C(Crc32c.of(json))
+            .ifNoneMatch("*")
+            .build();
+    create(
+        request,
+        encryption ->
+            request.toBuilder()
+                .serverSideEncryption(encryption.sseAlgorithm())
+                .ssekmsKeyId(encryption.kmsMasterKeyID())
+                .build(),
+        put -> s3.putObject(put, RequestBody.fromString(json)));
+  }
+
+  /** Lists the objects of this cluster in the order of their keys. */
+  public List<S3Object> list() throws BucketException, InterruptedException {
+    ListObjectsV2Request.Builder request =
+        ListObjectsV2Request.builder()
+            .bucket(settings.bucket())
+            .prefix(settings.fullKey(settings.keyPrefix()));
+    List<S3Object> objects = new ArrayList<>();
+    ListObjectsV2Response page;
+    do {
+      page = send(request.build(), s3::listObjectsV2);
+      page.contents().forEach(each -> objects.add(each.copy(it -> it.key(shortKey(each.key())))));
+      request.continuationToken(page.nextContinuationToken());
+    } while (page.nextContinuationToken() != null);
+    return objects;
+  }
+
+  /**
+   * Returns up to 1,000 keys in any folder.
+   *
+   * @param deep whether to return the keys in its subfolders instead of their names
+   */
+  public List<String> firstKeys(String folder, boolean deep)
+      throws BucketException, InterruptedException {
+    ListObjectsV2Request request =
+        ListObjectsV2Request.builder()
+            .bucket(settings.bucket())
+            .prefix(settings.fullKey(folder))
+            .delimiter(deep ? null : "/")
+            .build();
+    ListObjectsV2Response page = send(request, s3::listObjectsV2);
+    return Stream.concat(
+            page.commonPrefixes().stream().map(CommonPrefix::prefix),
+            page.contents().stream().map(S3Object::key))
+        .map(this::shortKey)
+        .toList();
+  }
+
+  /** Returns the tags of an object, and none if it doesn't exist. */
+  public Map<String, String> tags(String key) throws BucketException, InterruptedException {
+    GetObjectTaggingRequest request =
+        GetObjectTaggingRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .build();
+    return find(request, s3::getObjectTagging).stream()
+        .flatMap(found -> found.tagSet().stream())
+        .collect(Collectors.toUnmodifiableMap(Tag::key, Tag::value));
+  }
+
+  /** Replaces all tags of an object. Does nothing if it doesn't exist, because it can expire. */
+  public void tag(String key, String name, String value)
+      throws BucketException, InterruptedException {
+    Tag tag = Tag.builder().key(name).value(value).build();
+    PutObjectTaggingRequest request =
+        PutObjectTaggingRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .tagging(tagging -> tagging.tagSet(tag))
+            .build();
+    find(request, s3::putObjectTagging);
+  }
+
+  CreateMultipartUploadResponse createUpload(String key, Map<String, String> metadata)
+      throws BucketException, InterruptedException {
+    CreateMultipartUploadRequest request =
+        CreateMultipartUploadRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .contentType("application/gzip")
+            .metadata(metadata)
+            .checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
+            .checksumType(ChecksumType.FULL_OBJECT)
+            .build();
+    return create(
+        request,
+        encryption ->
+            request.toBuilder()
+                .serverSideEncryption(encryption.sseAlgorithm())
+                .ssekmsKeyId(encryption.kmsMasterKeyID())
+                .build(),
+        s3::createMultipartUpload);
+  }
+
+  /**
+   * Sends a request that creates an object. If S3 denies it, a policy may demand an encryption
+   * header, so this method tries again with one. Without a header, S3 uses the bucket's default
+   * key.
+   */
+  private <R extends S3Request, T> T create(
+      R request, Function<ServerSideEncryptionByDefault, R> withEncryption, Function<R, T> call)
+      throws BucketException, InterruptedException {
+    try {
+      return send(request, call);
+    } catch (BucketException failure) {
+      boolean denied = failure.status() == 403;
+      Optional<ServerSideEncryptionByDefault> encryption = denied ? encryption() : Optional.empty();
+      if (encryption.isEmpty()) {
+        throw failure;
+      }
+      return send(withEncryption.apply(encryption.get()), call);
+    }
+  }
+
+  /** Returns the encryption with the stack's key, or else the bucket's default. */
+  private Optional<ServerSideEncryptionByDefault> encryption() throws InterruptedException {
+    if (settings.kmsKeyArn().isPresent()) {
+      return Optional.of(
+          ServerSideEncryptionByDefault.builder()
+              .sseAlgorithm(ServerSideEncryption.AWS_KMS)
+              .kmsMasterKeyID(settings.kmsKeyArn().get())
+              .build());
+    }
+    GetBucketEncryptionRequest request =
+        GetBucketEncryptionRequest.builder().bucket(settings.bucket()).build();
+    try {
+      return find(request, s3::getBucketEncryption).stream()
+          .flatMap(found -> found.serverSideEncryptionConfiguration().rules().stream())
+          .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
+          .findFirst();
+    } catch (BucketException unreadable) {
+      // The first answer says more.
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Sends a part and compares S3's checksum. Each attempt has its own limit, because it can hang.
+   */
+  CompletedPart sendPart(String key, String uploadId, int number, byte[] buffer, int length)
+      throws BucketException, InterruptedException {
+    String crc32c = Crc32c.of(buffer, length);
+    // The buffer stays unchanged, so the SDK can repeat the request.
+    RequestBody part =
+        RequestBody.fromContentProvider(
+            () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream");
+    UploadPartRequest request =
+        UploadPartRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .uploadId(uploadId)
+            .partNumber(number)
+            .checksumCRC32C(crc32c)
+            .build();
+    Duration timeout = MIN_PART_TIMEOUT.plusSeconds(length / MIB);
+    UploadPartResponse answer =
+        send(
+            request,
+            limits -> limits.apiCallAttemptTimeout(timeout),
+            put -> s3.uploadPart(put, part));
+    // Some S3-compatible stores return no checksum.
+    String received = Optional.ofNullable(answer.checksumCRC32C()).orElse(crc32c);
+    if (!received.equals(crc32c)) {
+      throw BucketException.temporary(
+          "%s: part %d changed on the way to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
+              .formatted(settings.location(key), number, crc32c, received));
+    }
+    return CompletedPart.builder()
+        .partNumber(number)
+        .eTag(answer.eTag())
+        .checksumCRC32C(crc32c)
+        .build();
+  }
+
+  /** Makes an uploaded object visible, unless the key exists, or S3 received other bytes. */
+  CompleteMultipartUploadResponse complete(
+      String key, String uploadId, List<CompletedPart> parts, long sizeBytes, String crc32c)
+      throws BucketException, InterruptedException {
+    CompleteMultipartUploadRequest request =
+        CompleteMultipartUploadRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .uploadId(uploadId)
+            .multipartUpload(upload -> upload.parts(parts))
+            .checksumType(ChecksumType.FULL_OBJECT)
+            .checksumCRC32C(crc32c)
+            .mpuObjectSize(sizeBytes)
+            .ifNoneMatch("*")
+            .build();
+    return send(request, s3::completeMultipartUpload);
+  }
+
+  /** Deletes the parts of an upload. Don't call this if a commit may have succeeded. */
+  void abort(String key, String uploadId) throws BucketException, InterruptedException {
+    AbortMultipartUploadRequest request =
+        AbortMultipartUploadRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(key))
+            .uploadId(uploadId)
+            .build();
+    find(request, s3::abortMultipartUpload);
+  }
+
+  /** Returns this cluster's uploads that were neither completed nor aborted. */
+  public List<MultipartUpload> unfinishedUploads() throws BucketException, InterruptedException {
+    ListMultipartUploadsRequest.Builder request =
+        ListMultipartUploadsRequest.builder()
+            .bucket(settings.bucket())
+            .prefix(settings.fullKey(settings.keyPrefix()));
+    List<MultipartUpload> uploads = new ArrayList<>();
+    ListMultipartUploadsResponse page;
+    do {
+      page = send(request.build(), s3::listMultipartUploads);
+      uploads.addAll(page.uploads());
+      request.keyMarker(page.nextKeyMarker()).uploadIdMarker(page.nextUploadIdMarker());
+    } while (Boolean.TRUE.equals(page.isTruncated()));
+    return uploads;
+  }
+
+  /** Returns whether S3 keeps old versions of objects. */
+  public boolean versioned() throws BucketException, InterruptedException {
+    GetBucketVersioningRequest request =
+        GetBucketVersioningRequest.builder().bucket(settings.bucket()).build();
+    return find(request, s3::getBucketVersioning)
+        .filter(found -> found.status() == BucketVersioningStatus.ENABLED)
+        .isPresent();
+  }
+
+  /** Returns whether the bucket blocks all four kinds of public access. */
+  public boolean publicAccessBlocked() throws BucketException, InterruptedException {
+    GetPublicAccessBlockRequest request =
+        GetPublicAccessBlockRequest.builder().bucket(settings.bucket()).build();
+    return find(request, s3::getPublicAccessBlock)
+        .map(GetPublicAccessBlockResponse::publicAccessBlockConfiguration)
+        .filter(Bucket::blocksAll)
+        .isPresent();
+  }
+
+  private static boolean blocksAll(PublicAccessBlockConfiguration block) {
+    return Stream.of(
+            block.blockPublicAcls(),
+            block.blockPublicPolicy(),
+            block.ignorePublicAcls(),
+            block.restrictPublicBuckets())
+        .allMatch(Boolean.TRUE::equals);
+  }
+
+  /** Returns all lifecycle rules, also disabled ones. */
+  public List<LifecycleRule> lifecycle() throws BucketException, InterruptedException {
+    GetBucketLifecycleConfigurationRequest request =
+        GetBucketLifecycleConfigurationRequest.builder().bucket(settings.bucket()).build();
+    return find(request, s3::getBucketLifecycleConfiguration).stream()
+        .flatMap(found -> found.rules().stream())
+        .map(LifecycleRule::of)
+        .toList();
+  }
+
+  /** Returns the bucket policy as JSON, if there is one. */
+  public Optional<String> policy() throws BucketException, InterruptedException {
+    GetBucketPolicyRequest request =
+        GetBucketPolicyRequest.builder().bucket(settings.bucket()).build();
+    return find(request, s3::getBucketPolicy).map(GetBucketPolicyResponse::policy);
+  }
+
+  private String shortKey(String fullKey) {
+    return fullKey.substring(settings.fullKey("").length());
+  }
+
+  private GetObjectRequest.Builder get(String key) {
+    return GetObjectRequest.builder().bucket(settings.bucket()).key(settings.fullKey(key));
+  }
+
+  /** Returns the version id, which S3 calls "null" for objects written without versioning. */
+  static Optional<String> version(@Nullable String versionId) {
+    return Optional.ofNullable(versionId).filter(id -> !id.equals("null"));
+  }
+
+  /** Sends a request. Returns nothing if S3 answers that the object or setting doesn't exist. */
+  private <R extends S3Request, T> Optional<T> find(R request, Function<R, T> call)
+      throws BucketException, InterruptedException {
+    try {
+      return Optional.of(send(request, call));
+    } catch (BucketException failure) {
+      requireMissing(request, failure);
+      return Optional.empty();
+    }
+  }
+
+  /** Throws the failure unless it says that the object or setting doesn't exist. */
+  private static AwsAnswer requireMissing(S3Request request, BucketException failure)
+      throws BucketException {
+    if (!(failure.getCause() instanceof S3Exception error)) {
+      throw failure;
+    }
+    AwsAnswer answer = new AwsAnswer(error);
+    // S3 answers 405 for the tags of a deleted object if the bucket keeps versions.
+    if ((failure.status() == 404 && !answer.code().equals("NoSuchBucket"))
+        || (failure.status() == 405 && request.getValueForField("Key", String.class).isPresent())) {
+      return answer;
+    }
+    throw failure;
+  }
+
+  private <R extends S3Request, T> T send(R request, Function<R, T> call)
+      throws BucketException, InterruptedException {
+    return send(request, UnaryOperator.identity(), call);
+  }
+
+  private <R extends S3Request, T> T send(
+      R request,
+      UnaryOperator<AwsRequestOverrideConfiguration.Builder> addLimits,
+      Function<R, T> call)
+      throws BucketException, InterruptedException {
+    S3ErrorMapper errors =
+        new S3ErrorMapper(settings, s3.serviceClientConfiguration().region(), request);
+    Duration left = Duration.between(Instant.now(), deadline);
+    if (!left.isPositive()) {
+      throw errors.tooLate();
+    }
+    AwsRequestOverrideConfiguration limits =
+        addLimits.apply(AwsRequestOverrideConfiguration.builder().apiCallTimeout(left)).build();
+    @SuppressWarnings("unchecked") // The builder of a request builds requests of the same type.
+    R limited = (R) request.toBuilder().overrideConfiguration(limits).build();
+    try {
+      return call.apply(limited);
+    } catch (SdkException failure) {
+      // An interrupt closes the socket, so the SDK reports a connection error.
+      if (failure instanceof AbortedException || Thread.currentThread().isInterrupted()) {
+        throw errors.interrupted(failure);
+      }
+      throw errors.explain(failure);
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package vaultsnapshot.core.s3;
+
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** A failed request to S3. */
+public class BucketException extends ExplainedException {
+  /** Creates a failure that another attempt can't fix. */
+  BucketException(String message) {
+    this(message, false, null);
+  }
+
+  BucketException(String message, boolean canRetry, @Nullable Throwable cause) {
+    super(message, canRetry, cause);
+  }
+
+  /**
+   * Returns a failure that can pass, although the SDK's own retries failed. An upload must then
+   * send all parts again.
+   */
+  static BucketException temporary(String message) {
+    return new BucketException(message, true, null);
+  }
+
+  /** Returns a failure that can pass. */
+  static BucketException temporary(String message, Throwable cause) {
+    return new BucketException(message, true, cause);
+  }
+
+  /** Returns the HTTP status of S3's answer, or 0 if there was none. */
+  public int status() {
+    return getCause() instanceof AwsServiceException answer ? answer.statusCode() : 0;
+  }
+
+  /** Returns whether an S3-compatible store lacks the feature. */
+  public boolean isUnsupported() {
+    return status() == 501;
+  }
+}

@@ -1,0 +1,103 @@
+package vaultsnapshot.core.s3;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+
+/**
+ * Reads one version of a snapshot. If the connection breaks, it requests the rest of the same
+ * version.
+ *
+ * <p>A restore needs this: it sends the snapshot to Vault in one request, which can't be resumed.
+ */
+public final class ResumingObjectReader extends BulkReadInputStream {
+  /** The number of consecutive connections that may break without returning any data. */
+  private static final int MAX_BREAKS = 5;
+
+  private final Bucket bucket;
+  private final BucketObject version;
+
+  /** Another thread can close the current connection. */
+  private final AtomicReference<ResponseInputStream<GetObjectResponse>> body;
+
+  private volatile boolean closed;
+  private long readBytes;
+  private int consecutiveBreaks;
+
+  /**
+   * Opens the object at its beginning.
+   *
+   * @param bucket its deadline says when to stop opening new connections
+   */
+  public ResumingObjectReader(Bucket bucket, BucketObject version)
+      throws BucketException, InterruptedException {
+    this.bucket = bucket;
+    this.version = version;
+    this.body = new AtomicReference<>(bucket.open(version, 0));
+  }
+
+  public long sizeBytes() {
+    return version.sizeBytes();
+  }
+
+  /**
+   * Reads the next bytes.
+   *
+   * @throws BucketException if the object was replaced, connections keep breaking, or the stream
+   *     was closed
+   */
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    if (length == 0) {
+      return 0;
+    }
+    while (readBytes < sizeBytes()) {
+      try {
+        int count = body.get().read(buffer, offset, length);
+        if (count > 0) {
+          consecutiveBreaks = 0;
+          readBytes += count;
+          return count;
+        }
+        resume(new IOException("S3's answer ended early"));
+      } catch (IOException | software.amazon.awssdk.core.exception.SdkException failure) {
+        resume(failure);
+      }
+    }
+    return -1;
+  }
+
+  private void resume(Exception failure) throws IOException {
+    if (closed || ++consecutiveBreaks > MAX_BREAKS || !Instant.now().isBefore(bucket.deadline())) {
+      throw BucketException.temporary(message(failure), failure);
+    }
+    body.get().abort();
+    try {
+      body.set(bucket.open(version, readBytes));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      InterruptedIOException stopped = new InterruptedIOException(message(failure));
+      stopped.initCause(interrupted);
+      throw stopped;
+    }
+    if (closed) {
+      body.get().abort();
+    }
+  }
+
+  /** Ends a blocked read too. Any thread may call this. */
+  @Override
+  public void close() {
+    closed = true;
+    body.get().abort();
+  }
+
+  private String message(Exception failure) {
+    return "%s: reading stopped after %s of %s bytes: %s"
+        .formatted(version.location(), readBytes, sizeBytes(), failure);
+  }
+}

@@ -1,0 +1,50 @@
+package vaultsnapshot.core.s3;
+
+import java.time.Duration;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.config.StorageSettings;
+
+/** Builds S3 clients. The SDK finds region, credentials and endpoint itself. */
+public final class S3Clients {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** S3 sends spaces while it works on a long commit, so commits don't reach this timeout. */
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final int MAX_ATTEMPTS = 4;
+  private static final int MAX_CONNECTIONS = 8;
+
+  private S3Clients() {}
+
+  /** Returns a client that the caller must close. */
+  public static S3Client build(StorageSettings settings) {
+    return builder(settings, AwsHttpClients.builder()).build();
+  }
+
+  /**
+   * Returns a builder that sends checksums only as headers. S3 with Object Lock needs a header, and
+   * some S3-compatible stores refuse the trailers that the SDK sends by default.
+   */
+  public static S3ClientBuilder builder(StorageSettings settings, Apache5HttpClient.Builder http) {
+    return S3Client.builder()
+        .httpClientBuilder(
+            http.connectionTimeout(CONNECT_TIMEOUT)
+                .socketTimeout(SOCKET_TIMEOUT)
+                .connectionAcquisitionTimeout(SOCKET_TIMEOUT)
+                .maxConnections(MAX_CONNECTIONS))
+        .forcePathStyle(settings.pathStyle())
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+        .overrideConfiguration(override ->
+            override.retryStrategy(
+                AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                    .maxAttempts(MAX_ATTEMPTS)
+                    .build()));
+  }
+}

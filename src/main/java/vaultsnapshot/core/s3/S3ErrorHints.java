@@ -1,0 +1,164 @@
+package vaultsnapshot.core.s3;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.regions.PartitionMetadata;
+import software.amazon.awssdk.regions.Region;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.AwsAnswer;
+
+/** Says how to fix an error that S3 returned. */
+record S3ErrorHints(StorageSettings settings, Region region, S3Operation operation) {
+  private static final String REGION_HEADER = "x-amz-bucket-region";
+
+  /**
+   * The reason that S3 gives to callers in the bucket's own account or organization. See
+   * 'Troubleshoot access denied (403 Forbidden) errors' in the S3 user guide.
+   */
+  private static final Pattern DENIAL =
+      Pattern.compile(
+          "is not authorized to perform: (?<action>\\S+) on resource: \\S+ (?:with an explicit deny in an? (?<denying>.+)|because no (?<lacking>.+) allows the \\S+ action)");
+
+  private static final String ROLE_POLICY = "the IAM role's policy";
+
+  private static final String WITHOUT_LIST_PERMISSION =
+      ". Without s3:ListBucket, S3 answers 403 instead of 404 for a missing object";
+
+  private static final String ALLOW_KEY =
+      "Allow kms:GenerateDataKey and kms:Decrypt on the bucket's key in "
+          + ROLE_POLICY
+          + " and in the key policy. Check that the key is enabled and in the bucket's region";
+
+  /** Returns the hint, or an empty text if S3's own message says enough. */
+  String find(AwsAnswer answer) {
+    String code = answer.code();
+    return switch (code) {
+      case "NoSuchBucket" -> "The bucket doesn't exist. Create it, or correct " + bucketSetting();
+      case "InvalidBucketName" -> "The bucket's name is invalid. Correct " + bucketSetting();
+      case "PermanentRedirect",
+          "AuthorizationHeaderMalformed",
+          "IllegalLocationConstraintException",
+          "HTTP 301" ->
+          "The bucket is in %s. Use a bucket in the function's region. On the command line, set AWS_REGION to the bucket's region"
+              .formatted(
+                  answer.header(REGION_HEADER).map("the region "::concat).orElse("another region"));
+      case "ExpiredToken",
+          "ExpiredTokenException",
+          "InvalidAccessKeyId",
+          "InvalidToken",
+          "SignatureDoesNotMatch" ->
+          "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
+      case "HTTP 400" ->
+          "S3 gave no reason. Usual reasons are expired credentials and a bucket in another region";
+      case "NotImplemented", "HTTP 501" ->
+          operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
+              ? "Backups need a store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
+              : "Your S3-compatible store lacks this feature";
+      case "RequestTimeTooSkewed" -> "This machine's clock is wrong. Correct it";
+      case "InvalidObjectState" ->
+          "The object is archived. Request it with RestoreObject, and try again when S3 has restored it";
+      case "NoSuchUpload" ->
+          "The unfinished upload no longer exists. Check what else aborts uploads in this bucket";
+      case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
+          operation == S3Operation.GET
+              ? "The object was replaced after it was checked. Find out what else writes to this folder, then start again"
+              : "Another run or program was writing to the same key. Check what else writes to this folder";
+      case "InternalError", "ServiceUnavailable", "SlowDown", "HTTP 500", "HTTP 503" ->
+          "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard";
+      case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
+          "The data changed on the way to S3. Check proxies and gateways in between";
+      case "AccessDenied", "HTTP 403" -> proxyHint(answer.error()) + accessDenied(answer.message());
+      default -> code.startsWith("KMS.") ? ALLOW_KEY : "";
+    };
+  }
+
+  private String bucketSetting() {
+    return "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
+  }
+
+  /** S3 gives each answer a request ID. */
+  private static String proxyHint(AwsServiceException error) {
+    return error.requestId() == null
+        ? "The answer has no request ID, so it can come from a proxy. Check HTTPS_PROXY and NO_PROXY. If S3 sent it: "
+        : "";
+  }
+
+  private String accessDenied(String message) {
+    Matcher denial = DENIAL.matcher(message);
+    if (denial.find() && !denial.group("action").startsWith("kms:")) {
+      return changePolicy(denial);
+    }
+    return message.toLowerCase(Locale.ROOT).contains("kms") ? ALLOW_KEY : allowOperation();
+  }
+
+  private String changePolicy(Matcher denial) {
+    // The denied action can differ from the one that the operation needs.
+    String action = denial.group("action");
+    String permission = action + " on " + resource(action);
+    boolean explicit = denial.group("denying") != null;
+    String hint =
+        explicit
+            ? "A statement in %s denies %s. Change that statement, because an Allow statement can't override it"
+                .formatted(policy(denial.group("denying")), permission)
+            : "Allow " + permission + " in " + policy(denial.group("lacking"));
+    if (explicit && action.equals("s3:PutObject")) {
+      return hint
+          + ". If it demands an encryption header, set EncryptionKey to the key that it names. The function then sends the header";
+    }
+    return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
+        ? "%s%s. If the policy has a condition on s3:prefix, use StringLikeIfExists there, because this request has no prefix"
+            .formatted(hint, WITHOUT_LIST_PERMISSION)
+        : hint;
+  }
+
+  private String allowOperation() {
+    String allow = "Allow " + operation.action() + " on " + resource(operation.action());
+    String allowInRole =
+        allow + " in " + ROLE_POLICY + ", and check that the bucket policy doesn't deny it";
+    return switch (operation) {
+      case HEAD, GET ->
+          "%s and s3:ListBucket on %s in %s%s. If the object is encrypted with KMS, also allow kms:Decrypt on its key"
+              .formatted(allow, bucketArn(), ROLE_POLICY, WITHOUT_LIST_PERMISSION);
+      case CREATE_UPLOAD, UPLOAD_PART, COMPLETE_UPLOAD, PUT ->
+          "%s. If the bucket is encrypted with KMS, also allow kms:GenerateDataKey and kms:Decrypt on its key"
+              .formatted(allowInRole);
+      default -> allowInRole;
+    };
+  }
+
+  /** Returns the resource that a policy statement for {@code action} needs. */
+  private String resource(String action) {
+    if (operation.readsBucketSettings()) {
+      return bucketArn();
+    }
+    if (!action.startsWith("s3:ListBucket")) {
+      return bucketArn() + (isAccessPoint() ? "/object/" : "/") + settings.keyPrefix() + "*";
+    }
+    // s3:ListBucketMultipartUploads has no condition key for the prefix.
+    return operation == S3Operation.LIST
+        ? bucketArn() + " (s3:prefix " + settings.keyPrefix() + "*)"
+        : bucketArn();
+  }
+
+  /** Policies don't accept the alias of an access point, only its ARN. */
+  private String bucketArn() {
+    return "arn:%s:s3:%s"
+        .formatted(
+            PartitionMetadata.of(region).id(),
+            isAccessPoint() ? region + ":ACCOUNT:accesspoint/NAME" : "::" + settings.bucket());
+  }
+
+  private boolean isAccessPoint() {
+    return settings.bucket().endsWith("-s3alias");
+  }
+
+  private static String policy(String kind) {
+    return switch (kind.strip()) {
+      case "resource-based policy" -> "the bucket policy";
+      case "identity-based policy" -> ROLE_POLICY;
+      default -> "the " + kind.strip();
+    };
+  }
+}

@@ -1,0 +1,115 @@
+package vaultsnapshot.core.s3;
+
+import java.net.UnknownHostException;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.model.S3Request;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.MissingAwsCredentials;
+
+/**
+ * Turns a failed S3 request into an exception whose message says what failed, why, and what to do.
+ */
+public record S3ErrorMapper(
+    StorageSettings settings, Region region, S3Operation operation, String key) {
+  private static final String CHECK_NETWORK =
+      "Check the network connection to S3. A function in a VPC needs a gateway endpoint for S3 or a NAT gateway. If AWS_ENDPOINT_URL_S3 is set, check it too";
+
+  S3ErrorMapper(StorageSettings settings, Region region, S3Request request) {
+    this(
+        settings,
+        region,
+        S3Operation.of(request),
+        request
+            .getValueForField("Key", String.class)
+            .or(() -> request.getValueForField("Prefix", String.class))
+            .orElse(""));
+  }
+
+  BucketException tooLate() {
+    return BucketException.temporary(
+        request()
+            + " wasn't sent, because the run's time was used up. The log shows how long each stage took");
+  }
+
+  InterruptedException interrupted(SdkException cause) {
+    Thread.interrupted();
+    InterruptedException interrupted = new InterruptedException(request() + " was interrupted");
+    interrupted.initCause(cause);
+    return interrupted;
+  }
+
+  public BucketException explain(SdkException failure) {
+    return failure instanceof AwsServiceException error
+        ? errorAnswer(error)
+        : missingAnswer(failure);
+  }
+
+  private BucketException errorAnswer(AwsServiceException error) {
+    AwsAnswer answer = new AwsAnswer(error);
+    String hint = new S3ErrorHints(settings, region, operation).find(answer);
+    String message =
+        request() + " failed: " + answer.describe() + (hint.isEmpty() ? "" : ". " + hint);
+    return new BucketException(message, isRetryable(error, answer.code()), error);
+  }
+
+  private BucketException missingAnswer(SdkException failure) {
+    Optional<String> permanent =
+        MissingAwsCredentials.explainMissing(failure).or(() -> untrustedCertificate(failure));
+    String reason = permanent.orElseGet(() -> connectionProblem(failure));
+    return new BucketException(request() + " failed: " + reason, permanent.isEmpty(), failure);
+  }
+
+  private String request() {
+    return "s3://%s/%s: %s".formatted(settings.bucket(), key, operation.apiName());
+  }
+
+  private boolean isRetryable(AwsServiceException error, String code) {
+    if (operation == S3Operation.GET && error.statusCode() == 412) {
+      // The object was replaced, and the checked version doesn't come back.
+      return false;
+    }
+    return (error.statusCode() >= 500 && error.statusCode() != 501)
+        || error.statusCode() == 429
+        || switch (code) {
+          // S3 can send these errors with status 200 or 400.
+          case "InternalError", "SlowDown", "ServiceUnavailable", "RequestTimeout" -> true;
+          // A new upload can succeed.
+          case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" -> true;
+          case "NoSuchUpload", "InvalidPart", "PreconditionFailed", "OperationAborted" -> true;
+          default -> error.statusCode() == 409 || error.statusCode() == 412;
+        };
+  }
+
+  private static Optional<String> untrustedCertificate(SdkException failure) {
+    return Failures.chain(failure).stream()
+        .filter(SSLException.class::isInstance)
+        .map(Throwable::getMessage)
+        .filter(message -> message != null && message.contains("PKIX"))
+        .findFirst()
+        .map(message ->
+            "the S3 endpoint's certificate isn't trusted (%s). Check AWS_ENDPOINT_URL_S3, and proxies that intercept TLS"
+                .formatted(message));
+  }
+
+  private String connectionProblem(SdkException failure) {
+    if (failure instanceof ApiCallTimeoutException) {
+      return "the time limit was reached before S3 answered. " + CHECK_NETWORK;
+    }
+    String rootCause = Failures.chain(failure).getLast().toString();
+    if (rootCause.contains(" " + settings.bucket() + ".") && !rootCause.contains(".amazonaws.")) {
+      return rootCause
+          + ". This host name can't be resolved. Your S3-compatible store probably expects the bucket's name in the path: set S3_PATH_STYLE=true";
+    }
+    return Failures.chain(failure).stream().anyMatch(UnknownHostException.class::isInstance)
+        ? "%s. This host name can't be resolved. Check DNS, the VPC's endpoint for S3, and AWS_ENDPOINT_URL_S3"
+            .formatted(rootCause)
+        : rootCause + ". Retries failed too. " + CHECK_NETWORK;
+  }
+}

@@ -1,0 +1,20 @@
+package vaultsnapshot.core.s3;
+
+/**
+ * S3 didn't answer a commit, or the lookup after a failed commit failed too. The snapshot may be
+ * stored, so the upload isn't aborted.
+ */
+public final class UnclearCommitException extends BucketException {
+  UnclearCommitException(BucketException commit) {
+    super(commit.getMessage(), true, commit);
+  }
+
+  UnclearCommitException(BucketException commit, BucketException lookup) {
+    super(
+        "%s. It is unclear whether the snapshot was stored, because checking it failed too: %s"
+            .formatted(commit.getMessage(), lookup.getMessage()),
+        true,
+        commit);
+    addSuppressed(lookup);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Uploads, reads and lists objects, and explains S3's errors. An upload becomes visible only when
+ * it is committed, and nothing is overwritten or deleted.
+ */
+@NullMarked
+package vaultsnapshot.core.s3;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,25 @@
+package vaultsnapshot.core.stream;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/** Copies everything that is read from a stream. If the copy can't be written, the read fails. */
+public final class CopyingInputStream extends BulkReadInputStream {
+  private final InputStream in;
+  private final OutputStream copy;
+
+  public CopyingInputStream(InputStream in, OutputStream copy) {
+    this.in = in;
+    this.copy = copy;
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    int count = in.read(buffer, offset, length);
+    if (count > 0) {
+      copy.write(buffer, offset, count);
+    }
+    return count;
+  }
+}

@@ -1,0 +1,35 @@
+package vaultsnapshot.core.stream;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.zip.CRC32C;
+
+/** Computes a CRC32C and formats it as S3 does: four bytes, big endian, in base64. */
+public final class Crc32c {
+  private final CRC32C checksum = new CRC32C();
+
+  /** Returns the checksum of a text in UTF-8. */
+  public static String of(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    return of(bytes, bytes.length);
+  }
+
+  /** Returns the checksum of the first {@code length} bytes. */
+  public static String of(byte[] bytes, int length) {
+    Crc32c crc32c = new Crc32c();
+    crc32c.update(bytes, length);
+    return crc32c.base64();
+  }
+
+  /** Adds the first {@code length} bytes. */
+  public void update(byte[] bytes, int length) {
+    checksum.update(bytes, 0, length);
+  }
+
+  /** Returns the checksum of all bytes so far. */
+  public String base64() {
+    byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array();
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}

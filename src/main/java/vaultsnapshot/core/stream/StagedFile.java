@@ -1,0 +1,117 @@
+package vaultsnapshot.core.stream;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * Stores what is written to it in a temporary file, which you can read several times. Closing it
+ * deletes the file.
+ *
+ * <p>Only the file's owner can read it. On Unix, the JDK removes the name of a DELETE_ON_CLOSE file
+ * as soon as it is open, so even a killed process leaves no file.
+ */
+public final class StagedFile extends OutputStream {
+  /** Free space that is left for other files in the directory. */
+  private static final long RESERVE_BYTES = 16L << 20;
+
+  private final Path directory;
+  private final LongSupplier freeSpace;
+  private final FileChannel channel;
+
+  StagedFile(Path directory, LongSupplier freeSpace) throws IOException {
+    this.directory = directory;
+    this.freeSpace = freeSpace;
+    this.channel =
+        FileChannel.open(
+            directory.resolve("vault-snapshot-" + UUID.randomUUID() + ".tmp"),
+            Set.of(CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE, NOFOLLOW_LINKS),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+  }
+
+  /** Creates an empty file in {@code directory}. */
+  public static StagedFile createIn(Path directory) throws IOException {
+    // Files.getFileStore() would fail in a chroot, which people use in rescue systems.
+    return new StagedFile(directory, directory.toFile()::getUsableSpace);
+  }
+
+  @Override
+  public void write(int single) throws IOException {
+    write(new byte[] {(byte) single}, 0, 1);
+  }
+
+  /**
+   * Adds bytes to the file.
+   *
+   * @throws ExplainedException if the directory has too little free space
+   */
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    requireSpace(length);
+    ByteBuffer source = ByteBuffer.wrap(bytes, offset, length);
+    while (source.hasRemaining()) {
+      channel.write(source);
+    }
+  }
+
+  /**
+   * Checks that this many bytes can be added. Call it before you write a file of known size.
+   *
+   * @throws ExplainedException if the directory has too little free space
+   */
+  public void requireSpace(long bytes) throws IOException {
+    long needed = bytes + RESERVE_BYTES;
+    long usable = freeSpace.getAsLong();
+    if (usable < needed) {
+      throw new ExplainedException(
+          "%s is too small for the snapshot: %d more bytes are needed, but only %d are free. Set TMPDIR to another folder. In Lambda, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
+              .formatted(directory, needed, usable));
+    }
+  }
+
+  /** Removes the content, so that it can be written again. */
+  public void clear() throws IOException {
+    channel.truncate(0);
+  }
+
+  public long sizeBytes() throws IOException {
+    return channel.size();
+  }
+
+  /** Opens the content at its beginning. The stream fails once the file is closed. */
+  public InputStream open() {
+    return new FileInput();
+  }
+
+  /** Deletes the file. */
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+
+  /** Has its own position, so that the file can be read several times. */
+  private final class FileInput extends BulkReadInputStream {
+    private long position;
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int count = channel.read(ByteBuffer.wrap(buffer, offset, length), position);
+      position += Math.max(count, 0);
+      return count;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package vaultsnapshot.core.tasks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * Ends network calls and transfers at a deadline. Socket timeouts don't suffice: they restart with
+ * every byte, and name resolution has none.
+ */
+public final class BoundedCall {
+  /** An aborted call ends at once, unless it resolves a name. */
+  private static final Duration MAX_ABORT_TIME = Duration.ofSeconds(5);
+
+  private BoundedCall() {}
+
+  /**
+   * Runs {@code call} on another thread and waits for its result.
+   *
+   * @param abort closes the connection, so that the blocked call ends
+   * @throws ExplainedException if the deadline passes before the call ends
+   */
+  public static <T> T run(Callable<T> call, Instant deadline, Runnable abort)
+      throws IOException, InterruptedException {
+    Duration left = Duration.between(Instant.now(), deadline);
+    if (!left.isPositive()) {
+      throw tooLate();
+    }
+    FutureTask<T> task = new FutureTask<>(call);
+    // A platform thread, because hashing never blocks. On a single core, a virtual thread would
+    // stop all others, such as the uploads.
+    Thread thread = Thread.ofPlatform().daemon().name("bounded-call").start(task);
+    boolean ended = false;
+    try {
+      ended = thread.join(left);
+    } finally {
+      if (!ended) {
+        abort.run();
+        thread.interrupt();
+        thread.join(MAX_ABORT_TIME);
+      }
+    }
+    if (!ended) {
+      throw tooLate();
+    }
+    return Task.await(task);
+  }
+
+  private static ExplainedException tooLate() {
+    return new ExplainedException(
+        "the run's time was used up. If the snapshot is large, give the function more memory, because that also makes it faster");
+  }
+}

@@ -1,0 +1,43 @@
+package vaultsnapshot.core.tasks;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Work that can block, and returns a result or fails. */
+@FunctionalInterface
+public interface Task<T> {
+  T run() throws IOException, InterruptedException;
+
+  /**
+   * Returns nothing if the server refuses the task for good, for example because a permission is
+   * missing. An outage is still a failure.
+   */
+  static <T> Optional<T> unlessRefused(Task<T> task) throws IOException, InterruptedException {
+    try {
+      return Optional.of(task.run());
+    } catch (ExplainedException failure) {
+      if (failure.canRetry()) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Waits for a task on another thread, and fails as it did. */
+  static <T> T await(Future<T> task) throws IOException, InterruptedException {
+    try {
+      return task.get();
+    } catch (ExecutionException failed) {
+      switch (failed.getCause()) {
+        case IOException known -> throw known;
+        case InterruptedException interrupted -> throw interrupted;
+        case RuntimeException bug -> throw bug;
+        case Error error -> throw error;
+        case null, default -> throw new IllegalStateException(failed);
+      }
+    }
+  }
+}

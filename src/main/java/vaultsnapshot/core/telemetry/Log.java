@@ -1,0 +1,101 @@
+package vaultsnapshot.core.telemetry;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * Writes log lines as JSON objects. Use it instead of Lambda's own logger, which would wrap each
+ * object into a string.
+ */
+public record Log(PrintStream out, InstantSource clock, List<LogField> context) {
+  enum Level {
+    INFO,
+    WARN,
+    ERROR
+  }
+
+  /** The format of Lambda's own log lines. */
+  private static final DateTimeFormatter MILLISECONDS =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
+
+  /** Returns a log that writes to {@code out} and never closes it. */
+  public static Log to(PrintStream out, InstantSource clock) {
+    return new Log(out, clock, List.of());
+  }
+
+  /** Returns a log that adds these fields to every line. */
+  public Log with(LogField... fields) {
+    return new Log(out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList());
+  }
+
+  /** Logs an event of normal operation. */
+  public void info(String message, LogField... fields) {
+    write(line(Level.INFO, message, fields));
+  }
+
+  /** Logs a problem that doesn't stop the run. */
+  public void warn(String message, LogField... fields) {
+    write(line(Level.WARN, message, fields));
+  }
+
+  /** Logs a failure that doesn't stop the run. */
+  public void warn(String message, Throwable failure, LogField... fields) {
+    write(failureLine(Level.WARN, message, failure, fields));
+  }
+
+  /** Logs a failure that ends the run and whose message explains it. */
+  public void error(String message, Throwable failure, LogField... fields) {
+    write(failureLine(Level.ERROR, message, failure, fields));
+  }
+
+  /** Logs a failure that may be a bug, with its stack trace. */
+  public void unexpected(String message, Throwable failure, LogField... fields) {
+    JsonObject line = failureLine(Level.ERROR, message, failure, fields);
+    line.addProperty("stack", FailureText.stack(failure));
+    write(line);
+  }
+
+  /** Logs the stack trace of a failure whose message the caller reports, if it is a bug. */
+  public void ifBug(String message, Exception failure) {
+    if (!(failure instanceof IOException)) {
+      unexpected(message, failure);
+    }
+  }
+
+  private JsonObject failureLine(
+      Level level, String message, Throwable failure, LogField... fields) {
+    JsonObject line = line(level, message, fields);
+    line.addProperty("error", FailureText.chain(failure));
+    return line;
+  }
+
+  private JsonObject line(Level level, String message, LogField... fields) {
+    JsonObject line = emptyLine(level);
+    line.addProperty("message", message);
+    Stream.concat(context.stream(), Stream.of(fields))
+        .forEach(field -> line.add(field.name(), field.value()));
+    return line;
+  }
+
+  JsonObject emptyLine(Level level) {
+    return Json.of("timestamp", MILLISECONDS.format(clock.instant()), "level", level.name());
+  }
+
+  /**
+   * Writes the line in one call, because Lambda makes a log event of each call. This also keeps
+   * lines of several threads apart.
+   */
+  void write(JsonObject line) {
+    out.writeBytes((Printable.line(line.toString()) + "\n").getBytes(StandardCharsets.UTF_8));
+    out.flush();
+  }
+}

@@ -1,0 +1,5 @@
+/** Log lines and metrics. */
+@NullMarked
+package vaultsnapshot.core.telemetry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,242 @@
+package vaultsnapshot.core.text;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.ToNumberPolicy;
+import com.google.gson.reflect.TypeToken;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.StringReader;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Builds JSON, and reads untrusted JSON strictly. No message contains any part of the JSON, because
+ * it may contain secrets.
+ */
+public final class Json {
+  /**
+   * The deepest nesting that {@link #object(String)} reads. By default, Vault accepts secrets with
+   * 500 levels. Gson can't compare 3,000 levels without a stack overflow.
+   */
+  public static final int MAX_DEPTH = 1_000;
+
+  private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
+
+  /** Allows line breaks in strings. */
+  private static final Gson HAND_WRITTEN =
+      new GsonBuilder().setStrictness(Strictness.LEGACY_STRICT).create();
+
+  /** Gson reads numbers of at most 1,024 characters. The key of an RSA-4096 CA has 1,233 digits. */
+  private static final int LONG_NUMBER = 1_000;
+
+  private static final Pattern STRING_OR_NUMBER =
+      Pattern.compile(
+          "\"(?:[^\"\\\\]|\\\\.)*+\"|-?(?:0|[1-9][0-9]*+)(?:[.][0-9]++)?+(?:[eE][-+]?[0-9]++)?+");
+
+  private static final Gson GSON =
+      new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create();
+
+  private Json() {}
+
+  /** Converts a JSON object to a map. */
+  public static Map<String, Object> map(String json) {
+    return GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
+  }
+
+  /**
+   * Builds an object from names and values in turn. A value is JSON, a text, a number, a boolean,
+   * or a list of these. JSON isn't copied. An empty {@link Optional} leaves out its name.
+   */
+  public static JsonObject of(Object... namesAndValues) {
+    JsonObject object = new JsonObject();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      if (!Optional.empty().equals(namesAndValues[i + 1])) {
+        object.add((String) namesAndValues[i], element(namesAndValues[i + 1]));
+      }
+    }
+    return object;
+  }
+
+  private static JsonElement element(Object value) {
+    return switch (value) {
+      case JsonElement json -> json;
+      case Optional<?> present -> element(present.orElseThrow());
+      case List<?> list ->
+          list.stream()
+              .map(Json::element)
+              .collect(JsonArray::new, JsonArray::add, JsonArray::addAll);
+      case String _, Number _, Boolean _ -> GSON.toJsonTree(value);
+      case null -> JsonNull.INSTANCE;
+      default -> throw new IllegalArgumentException("No JSON value: " + value.getClass());
+    };
+  }
+
+  /**
+   * Parses a JSON object. Returns empty if the text isn't valid JSON (RFC 8259), contains a
+   * duplicate key, continues after the object, or has more than {@link #MAX_DEPTH} levels.
+   */
+  public static Optional<JsonObject> object(String text) {
+    return object(text, STRICT).or(() -> objectWithLongNumbers(text));
+  }
+
+  /** Parses strings in the place of long numbers, and then replaces them. */
+  private static Optional<JsonObject> objectWithLongNumbers(String text) {
+    String mark = UUID.randomUUID().toString();
+    Map<String, JsonPrimitive> numbers = new HashMap<>();
+    String shorter =
+        STRING_OR_NUMBER
+            .matcher(text)
+            .replaceAll(found -> {
+              String token = found.group();
+              if (token.startsWith("\"") || token.length() < LONG_NUMBER) {
+                return Matcher.quoteReplacement(token);
+              }
+              String name = mark + numbers.size();
+              numbers.put(name, new JsonPrimitive(new BigDecimal(token)));
+              return "\"" + name + "\"";
+            });
+    return numbers.isEmpty()
+        ? Optional.empty()
+        : object(shorter, STRICT).map(object -> replace(object, numbers).getAsJsonObject());
+  }
+
+  private static JsonElement replace(JsonElement element, Map<String, JsonPrimitive> numbers) {
+    switch (element) {
+      case JsonObject object ->
+          object.entrySet().forEach(member -> member.setValue(replace(member.getValue(), numbers)));
+      case JsonArray array -> array.asList().replaceAll(member -> replace(member, numbers));
+      case JsonPrimitive value when value.isString() -> {
+        return numbers.getOrDefault(value.getAsString(), value);
+      }
+      default -> {
+        // Other values stay as they are.
+      }
+    }
+    return element;
+  }
+
+  /** Compares also the digits of numbers, of which {@code equals} only sees the first 16 or so. */
+  public static boolean isIdentical(JsonElement one, JsonElement other) {
+    return switch (one) {
+      case JsonObject object ->
+          other instanceof JsonObject members
+              && object.keySet().equals(members.keySet())
+              && object.keySet().stream()
+                  .allMatch(name -> isIdentical(object.get(name), members.get(name)));
+      case JsonArray array ->
+          other instanceof JsonArray members
+              && array.size() == members.size()
+              && IntStream.range(0, array.size())
+                  .allMatch(index -> isIdentical(array.get(index), members.get(index)));
+      case JsonPrimitive value ->
+          value.equals(other) && value.getAsString().equals(other.getAsString());
+      default -> one.equals(other);
+    };
+  }
+
+  /**
+   * Parses a JSON object that a person wrote. Its strings may contain line breaks, and the whole
+   * object may be encoded a second time, as a JSON string.
+   */
+  public static Optional<JsonObject> handWritten(String text) {
+    return object(text, HAND_WRITTEN)
+        .or(() ->
+            object("{\"text\":" + text + "}", HAND_WRITTEN)
+                .flatMap(wrapper -> text(wrapper, "text"))
+                .flatMap(inner -> object(inner, HAND_WRITTEN)));
+  }
+
+  private static Optional<JsonObject> object(String text, Gson gson) {
+    if (!text.stripLeading().startsWith("{")) {
+      return Optional.empty();
+    }
+    try (JsonReader reader = gson.newJsonReader(new StringReader(text))) {
+      reader.setNestingLimit(MAX_DEPTH);
+      // Gson refuses duplicate keys only in maps. In a secret, they would hide a mistake.
+      Map<String, JsonElement> members =
+          gson.fromJson(reader, new TypeToken<Map<String, JsonElement>>() {});
+      JsonObject object = new JsonObject();
+      members.forEach(object::add);
+      return reader.peek() == JsonToken.END_DOCUMENT ? Optional.of(object) : Optional.empty();
+    } catch (JsonParseException | IOException notJson) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the string at {@code name}, or empty if there is none. */
+  public static Optional<String> text(JsonObject object, String name) {
+    return primitive(object, name).filter(JsonPrimitive::isString).map(JsonElement::getAsString);
+  }
+
+  /**
+   * Returns the string at {@code name} in a form that can be printed, or empty if there is none.
+   */
+  public static Optional<String> line(JsonObject object, String name) {
+    return text(object, name).map(Printable::line);
+  }
+
+  /** Returns the integer at {@code name}, or empty if there is none or it doesn't fit a long. */
+  public static Optional<Long> wholeNumber(JsonObject object, String name) {
+    return primitive(object, name).filter(JsonPrimitive::isNumber).flatMap(Json::toLong);
+  }
+
+  /** Returns the boolean at {@code name}, or empty if there is none. */
+  public static Optional<Boolean> flag(JsonObject object, String name) {
+    return primitive(object, name).filter(JsonPrimitive::isBoolean).map(JsonElement::getAsBoolean);
+  }
+
+  /** Returns the object at {@code name}, or empty if there is none. */
+  public static Optional<JsonObject> object(JsonObject object, String name) {
+    return object.get(name) instanceof JsonObject found ? Optional.of(found) : Optional.empty();
+  }
+
+  /** Returns the object at {@code name}, or a new one if there is none. */
+  public static JsonObject objectOrEmpty(JsonObject object, String name) {
+    return object(object, name).orElseGet(JsonObject::new);
+  }
+
+  /** Returns the objects in the array at {@code name}. Vault writes null for an empty array. */
+  public static List<JsonObject> objects(JsonObject object, String name) {
+    return array(object, name, JsonObject.class).toList();
+  }
+
+  /** Returns the texts in the array at {@code name}, and none if there is no array. */
+  public static List<String> texts(JsonObject object, String name) {
+    return array(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
+  }
+
+  private static <T> Stream<T> array(JsonObject object, String name, Class<T> type) {
+    List<JsonElement> all =
+        object.get(name) instanceof JsonArray array ? array.asList() : List.of();
+    return all.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  private static Optional<JsonPrimitive> primitive(JsonObject object, String name) {
+    return object.get(name) instanceof JsonPrimitive found ? Optional.of(found) : Optional.empty();
+  }
+
+  private static Optional<Long> toLong(JsonElement element) {
+    try {
+      return Optional.of(element.getAsBigDecimal().longValueExact());
+    } catch (ArithmeticException | NumberFormatException notWhole) {
+      return Optional.empty();
+    }
+  }
+}

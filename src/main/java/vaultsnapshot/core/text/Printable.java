@@ -1,0 +1,66 @@
+package vaultsnapshot.core.text;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Makes texts from servers and snapshots safe to print. Their control characters could delete lines
+ * on a terminal, and their line breaks could add a false question.
+ */
+public final class Printable {
+  // The first part only makes it faster, because most characters are in it.
+  private static final String CONTROL = "[[^ -~]&&[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]";
+  private static final Pattern IN_LINE = Pattern.compile(CONTROL + "]");
+  private static final Pattern IN_LINES = Pattern.compile(CONTROL + "&&[^\n\t]]");
+
+  private static final Pattern NOT_IN_QUOTES = Pattern.compile("'|" + IN_LINE.pattern());
+  private static final Pattern SHELL_WORD = Pattern.compile("[\\w@%+:,./-]+");
+
+  private Printable() {}
+
+  /** Replaces line breaks and other control characters by escapes as in JSON. */
+  public static String line(String text) {
+    return escape(IN_LINE, text);
+  }
+
+  /** Replaces control characters, but keeps line breaks and tabs. */
+  public static String lines(String text) {
+    return escape(IN_LINES, text);
+  }
+
+  /**
+   * Returns a word of a command that people copy into a shell, where {@code $(...)} in a name must
+   * not run. The word never has a quote inside, so it also stays one word in a JSON log line, whose
+   * backslashes are doubled, and in shells that don't know {@code $'...'}.
+   */
+  public static String shellWord(String text) {
+    if (SHELL_WORD.matcher(text).matches()) {
+      return text;
+    }
+    return NOT_IN_QUOTES.matcher(text).find()
+        ? "$'"
+            + NOT_IN_QUOTES.matcher(text.replace("\\", "\\\\")).replaceAll(Printable::bytes)
+            + "'"
+        : "'" + text + "'";
+  }
+
+  private static String bytes(MatchResult found) {
+    byte[] bytes = found.group().getBytes(StandardCharsets.UTF_8);
+    return HexFormat.of().withPrefix("\\\\x").formatHex(bytes);
+  }
+
+  private static String escape(Pattern characters, String text) {
+    return characters
+        .matcher(text)
+        .replaceAll(found ->
+            found
+                .group()
+                .chars()
+                .mapToObj(character -> String.format(Locale.ROOT, "\\\\u%04x", character))
+                .collect(Collectors.joining()));
+  }
+}

@@ -1,0 +1,127 @@
+package vaultsnapshot.core.text;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonDeserializer;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonSerializer;
+import com.google.gson.annotations.SerializedName;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts records to JSON and back. Times are in ISO 8601, durations in milliseconds, and enum
+ * constants in lower case. The JSON omits an empty Optional.
+ */
+public final class RecordJson {
+  private static final Gson GSON =
+      new GsonBuilder()
+          .setPrettyPrinting()
+          .disableHtmlEscaping()
+          .registerTypeAdapter(Instant.class, writeAs(Instant::toString))
+          .registerTypeAdapter(Duration.class, writeAs(Duration::toMillis))
+          .registerTypeAdapter(Optional.class, writeAs((Optional<?> value) -> value.orElse(null)))
+          .registerTypeHierarchyAdapter(Enum.class, writeAs(RecordJson::label))
+          .registerTypeAdapter(
+              Instant.class, readWith((json, _, _) -> Instant.parse(json.getAsString())))
+          .registerTypeAdapter(
+              Duration.class, readWith((json, _, _) -> Duration.ofMillis(json.getAsLong())))
+          .registerTypeHierarchyAdapter(
+              Enum.class, readWith((json, type, _) -> constant(json.getAsString(), type)))
+          .registerTypeHierarchyAdapter(
+              Record.class,
+              readWith((json, type, _) -> record(json.getAsJsonObject(), (Class<?>) type)))
+          .create();
+
+  private RecordJson() {}
+
+  private static <T> JsonSerializer<T> writeAs(Function<T, @Nullable Object> simpler) {
+    return (value, _, context) -> context.serialize(simpler.apply(value));
+  }
+
+  /** Gives a lambda its type, because Gson takes any object. */
+  private static JsonDeserializer<?> readWith(JsonDeserializer<?> reader) {
+    return reader;
+  }
+
+  /** Returns a record or a map as a JSON object. */
+  public static JsonObject tree(Object value) {
+    return GSON.toJsonTree(value).getAsJsonObject();
+  }
+
+  /** Returns the result of a check as text: its status, whether it passed, and its fields. */
+  public static String printResult(String status, boolean passed, Object fields) {
+    JsonObject json = Json.of("status", status, "passed", passed);
+    json.asMap().putAll(tree(fields).asMap());
+    return print(json);
+  }
+
+  /** Returns {@code json} as indented text with a line break at the end. */
+  public static String print(JsonElement json) {
+    return GSON.toJson(json) + "\n";
+  }
+
+  /**
+   * Reads a record. Unknown fields are ignored.
+   *
+   * @throws JsonParseException if a field is missing or has the wrong type
+   */
+  public static <T extends Record> T read(JsonObject json, Class<T> type) {
+    return GSON.fromJson(json, type);
+  }
+
+  /** Returns the JSON text of an enum constant, such as {@code already-stored}. */
+  public static String label(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static Enum<?> constant(String label, Type type) {
+    return Stream.of(((Class<?>) type).getEnumConstants())
+        .map(Enum.class::cast)
+        .filter(constant -> label(constant).equals(label))
+        .findFirst()
+        .orElseThrow(() -> new JsonParseException("the value '" + label + "' is unknown"));
+  }
+
+  /** Gson doesn't support {@link Optional}, and would read a missing field as null or 0. */
+  private static Object record(JsonObject json, Class<?> type) {
+    List<RecordComponent> components = List.of(type.getRecordComponents());
+    Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+    try {
+      Constructor<?> constructor = type.getDeclaredConstructor(types);
+      constructor.setAccessible(true);
+      return constructor.newInstance(components.stream().map(each -> field(json, each)).toArray());
+    } catch (ReflectiveOperationException refused) {
+      throw new JsonParseException("a field has an invalid value", refused);
+    }
+  }
+
+  private static Object field(JsonObject json, RecordComponent component) {
+    SerializedName renamed = component.getAccessor().getAnnotation(SerializedName.class);
+    String name = renamed == null ? component.getName() : renamed.value();
+    if (component.getType() == Optional.class) {
+      Type content = ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0];
+      return Optional.ofNullable(GSON.fromJson(json.get(name), content));
+    }
+    Object value = GSON.fromJson(json.get(name), component.getGenericType());
+    if (value == null && component.getType() == List.class) {
+      return List.of();
+    }
+    if (value == null || (value instanceof List<?> list && list.contains(null))) {
+      throw new JsonParseException("the field '" + name + "' is missing");
+    }
+    return value;
+  }
+}

@@ -1,0 +1,5 @@
+/** Reads and writes JSON, and makes texts safe to print. */
+@NullMarked
+package vaultsnapshot.core.text;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,142 @@
+package vaultsnapshot.core.vault;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.VaultErrorHints;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.core.vault.login.VaultToken;
+
+/**
+ * Reads and writes secrets, keys, policies and other data with the user's token. Paths are API
+ * paths without {@code /v1/}.
+ *
+ * <p>Each call has its own time limit, because thousands of them can take hours.
+ *
+ * @param namespace the namespace of all paths; empty for the root namespace
+ */
+public record DataApi(RequestSender sender, URI node, VaultToken token, String namespace) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
+
+  /** Returns the response's {@code data}, or empty if Vault says that the path has none. */
+  public Optional<JsonObject> read(String path) throws VaultException, InterruptedException {
+    return read(request(VaultOperation.READ_SECRET, path, ""));
+  }
+
+  /**
+   * Returns whether the server is OpenBao. It begins with version 2, and has no Enterprise edition.
+   */
+  public boolean isOpenBao() throws VaultException, InterruptedException {
+    VaultRequest request = VaultRequest.of(VaultOperation.PRODUCT);
+    // The status describes the node, such as 474 for a standby that has missed a heartbeat.
+    JsonObject health =
+        send(request)
+            .json()
+            .filter(json -> json.has("initialized"))
+            .orElseThrow(() -> VaultOperation.HEALTH.missing(node, "health status"));
+    return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
+  }
+
+  /** Returns the names at a path that can be listed. */
+  public List<String> list(String path) throws VaultException, InterruptedException {
+    return read(request(VaultOperation.READ_SECRET, path, "?list=true"))
+        .map(data -> Json.texts(data, "keys"))
+        .orElse(List.of());
+  }
+
+  private Optional<JsonObject> read(VaultRequest request)
+      throws VaultException, InterruptedException {
+    VaultResponse response = send(request);
+    return response.isNotFound()
+        ? Optional.empty()
+        : Optional.of(requireSuccess(response).requireData());
+  }
+
+  /** Writes settings, which aren't secret. */
+  public JsonObject write(String path, JsonObject body)
+      throws VaultException, InterruptedException {
+    return write(path, body, Json.of());
+  }
+
+  /**
+   * Writes data, and returns the response's {@code data}, if there is any.
+   *
+   * @param data the part of {@code body} whose values no error message may contain
+   */
+  public JsonObject write(String path, JsonObject body, JsonObject data)
+      throws VaultException, InterruptedException {
+    List<Secret> secrets = new ArrayList<>();
+    addValues(data, secrets);
+    VaultRequest request =
+        request(VaultOperation.WRITE_SECRET, path, "")
+            .withBody(body, secrets.toArray(Secret[]::new));
+    VaultResponse response = requireSuccess(send(request));
+    return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
+  }
+
+  /** Deletes a path. Vault also reports success if it doesn't exist. */
+  public void delete(String path) throws VaultException, InterruptedException {
+    requireSuccess(send(request(VaultOperation.DELETE, path, "")));
+  }
+
+  private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
+    return sender.until(Instant.now().plus(TIMEOUT)).send(node, request);
+  }
+
+  private static void addValues(JsonElement data, List<Secret> values) {
+    switch (data) {
+      case JsonObject object -> object.asMap().values().forEach(value -> addValues(value, values));
+      case JsonArray array -> array.forEach(value -> addValues(value, values));
+      case JsonPrimitive value when !value.isBoolean() ->
+          values.add(new Secret(value.getAsString()));
+      default -> {
+        // true, false and null aren't secret.
+      }
+    }
+  }
+
+  private VaultRequest request(VaultOperation operation, String path, String query) {
+    String root = namespace.isEmpty() ? "" : namespace + "/";
+    try {
+      // URI.toASCIIString() normalizes letters such as u + \u0308, which makes another path.
+      String encoded =
+          NON_ASCII
+              .matcher(new URI(null, null, "/v1/" + root + path, null).getRawPath())
+              .replaceAll(letters -> URLEncoder.encode(letters.group(), StandardCharsets.UTF_8));
+      return VaultRequest.of(operation, encoded + query).withToken(token.value());
+    } catch (URISyntaxException invalid) {
+      throw new IllegalArgumentException(invalid);
+    }
+  }
+
+  private static VaultResponse requireSuccess(VaultResponse response) throws VaultException {
+    if (response.status() == 403) {
+      throw response.failure(
+          response.body().contains("invalid token")
+              ? VaultErrorHints.INVALID_TOKEN
+              : "If your token has expired, run 'vault login'. Check the path, and that 'vault secrets list' shows its engine. The token must be allowed to read and write the secret, and to read its metadata");
+    }
+    if (response.status() == 404) {
+      throw response.failure("This answer isn't Vault's. Check VAULT_ADDR");
+    }
+    return response.requireSuccess();
+  }
+}

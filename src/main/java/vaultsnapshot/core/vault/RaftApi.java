@@ -1,0 +1,116 @@
+package vaultsnapshot.core.vault;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.UnclearChangeException;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.core.vault.login.VaultToken;
+
+/**
+ * Shows and changes the Raft cluster of a session.
+ *
+ * <p>Requests that change the cluster are sent only once. If Vault doesn't respond, check the
+ * cluster before you send them again.
+ */
+public record RaftApi(RequestSender sender, URI node, VaultToken token) {
+  /**
+   * The end of an archive, which has its checksums. Without it, a server restores nothing. OpenBao
+   * does restore an archive that only lacks its last bytes.
+   */
+  public static final int END_BYTES = 8_192;
+
+  private static final String MARK_FIELD = "restore";
+
+  /** Returns all members of the cluster, including those that are down. */
+  public List<RaftPeer> peers() throws VaultException, InterruptedException {
+    VaultRequest request = request(VaultOperation.RAFT_CONFIGURATION);
+    return RaftPeer.readAll(sender.sendForJson(node, request))
+        .orElseThrow(() -> VaultOperation.RAFT_CONFIGURATION.missing(node, "list of servers"));
+  }
+
+  /**
+   * Removes a server from the cluster. Vault also reports success if it doesn't know the server.
+   *
+   * @throws UnclearChangeException if the cluster may have been changed
+   * @throws VaultException if the cluster wasn't changed
+   */
+  public void removePeer(String nodeId) throws IOException, InterruptedException {
+    JsonObject body = Json.of("server_id", nodeId);
+    sender.sendChange(node, request(VaultOperation.REMOVE_PEER).withBody(body));
+  }
+
+  /**
+   * Restores a snapshot. The node responds after it has checked the snapshot, but before it has
+   * applied it.
+   *
+   * @param snapshot is read once, on another thread
+   * @param force whether to restore a snapshot that was sealed with other keys
+   * @throws UnclearChangeException if the node may have received the complete snapshot, but didn't
+   *     respond
+   * @throws VaultException if the cluster wasn't changed
+   * @throws IOException if the archive couldn't be read; then the cluster wasn't changed
+   */
+  public void restore(InputStream snapshot, long sizeBytes, boolean force)
+      throws IOException, InterruptedException {
+    VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
+    RestoreBody body = new RestoreBody(snapshot, sizeBytes);
+    try {
+      sender.upload(node, request, body).requireAccepted();
+    } catch (VaultException failure) {
+      if (body.readFailure().isPresent()) {
+        throw body.readFailure().get();
+      }
+      if (failure.unanswered() && body.sentBytes() > 0) {
+        throw explainLostResponse(failure, body.sentBytes(), sizeBytes);
+      }
+      throw failure;
+    }
+  }
+
+  /**
+   * Marks the cluster's current data: writes {@code value} into the token's cubbyhole.
+   *
+   * <p>A restore replaces all data. When {@link #isMarked} returns false, the restore is applied.
+   */
+  public void mark(String value) throws VaultException, InterruptedException {
+    sender
+        .send(node, request(VaultOperation.MARK).withBody(Json.of(MARK_FIELD, value)))
+        .requireSuccess();
+  }
+
+  /** Returns whether the cluster still has the data that {@link #mark} marked. */
+  public boolean isMarked(String value) throws VaultException, InterruptedException {
+    VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
+    // 403: the restored data doesn't contain the token.
+    if (response.isNotFound() || (response.status() == 403 && response.hasErrors())) {
+      return false;
+    }
+    return Json.text(response.requireData(), MARK_FIELD).equals(Optional.of(value));
+  }
+
+  private static VaultException explainLostResponse(
+      VaultException failure, long sentBytes, long sizeBytes) throws UnclearChangeException {
+    if (sentBytes > sizeBytes - END_BYTES) {
+      throw new UnclearChangeException(
+          failure,
+          "The snapshot may have been restored despite the error. Check the cluster's data before you repeat the restore");
+    }
+    return new VaultException(
+        "%s. Vault stopped reading after %s of %s bytes, so it restored nothing. Increase http_read_timeout in the listener's configuration, for example to 30m"
+            .formatted(failure.getMessage(), sentBytes, sizeBytes),
+        failure);
+  }
+
+  private VaultRequest request(VaultOperation operation) {
+    return VaultRequest.of(operation).withToken(token.value());
+  }
+}

@@ -1,0 +1,81 @@
+package vaultsnapshot.core.vault;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
+
+/** The request body of a restore. It reads the snapshot while it sends it. */
+final class RestoreBody extends AbstractHttpEntity {
+  private static final int BUFFER_BYTES = 64 * 1024;
+
+  private final InputStream snapshot;
+  private final long sizeBytes;
+  private final AtomicLong sentBytes = new AtomicLong();
+  private volatile Optional<IOException> readFailure = Optional.empty();
+
+  RestoreBody(InputStream snapshot, long sizeBytes) {
+    super(ContentType.APPLICATION_OCTET_STREAM, null);
+    this.snapshot = snapshot;
+    this.sizeBytes = sizeBytes;
+  }
+
+  /** Returns the number of bytes that may have reached Vault. */
+  long sentBytes() {
+    return sentBytes.get();
+  }
+
+  /** Returns the error that occurred while reading the snapshot, if any. */
+  Optional<IOException> readFailure() {
+    return readFailure;
+  }
+
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    while (sentBytes.get() < sizeBytes) {
+      int count = read(buffer);
+      // Count first: the connection can break after it has sent the bytes.
+      sentBytes.addAndGet(count);
+      out.write(buffer, 0, count);
+    }
+    out.flush();
+  }
+
+  private int read(byte[] buffer) throws IOException {
+    try {
+      long left = sizeBytes - sentBytes.get();
+      int count = snapshot.read(buffer, 0, (int) Math.min(buffer.length, left));
+      if (count < 0) {
+        throw new IOException("The snapshot ended " + left + " bytes too early");
+      }
+      return count;
+    } catch (IOException failure) {
+      readFailure = Optional.of(failure);
+      throw failure;
+    }
+  }
+
+  @Override
+  public long getContentLength() {
+    return sizeBytes;
+  }
+
+  @Override
+  public boolean isStreaming() {
+    return true;
+  }
+
+  @Override
+  public InputStream getContent() {
+    throw new UnsupportedOperationException("Use writeTo");
+  }
+
+  @Override
+  public void close() {
+    // The snapshot's stream belongs to the caller.
+  }
+}

@@ -1,0 +1,81 @@
+package vaultsnapshot.core.vault;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.time.Duration;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.core.vault.http.ConnectionErrorMapper;
+import vaultsnapshot.core.vault.http.OpenResponse;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+
+/**
+ * A running snapshot download. Vault can't be sealed while it is open, because Vault holds a read
+ * lock. So read fast, and always close the download.
+ *
+ * <p>A server that fails halfway can still end the response normally, with status 200
+ * (hashicorp/vault#13130). Only the archive's content shows whether it is complete.
+ */
+public final class SnapshotDownload extends BulkReadInputStream {
+  private final OpenResponse response;
+  private final InputStream in;
+  private final Duration stallTimeout;
+  private long bytes;
+
+  /** Throws the error that the response reports, if any. */
+  SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
+    if (response.status() != 200) {
+      throw response.read().failure();
+    }
+    if (!response.header("Content-Type").orElse("").contains("gzip")) {
+      throw VaultOperation.SNAPSHOT.missing(response.address(), "snapshot (application/gzip)");
+    }
+    this.response = response;
+    this.in = response.body();
+    this.stallTimeout = stallTimeout;
+  }
+
+  /** Returns the address of the node that sends the snapshot, after redirects. */
+  public URI nodeAddress() {
+    return response.address();
+  }
+
+  /** Ends a blocked read. Any thread may call this, also repeatedly. */
+  public void abort() {
+    response.abort();
+  }
+
+  /** Closes the connection unless the body was read completely. */
+  @Override
+  public void close() {
+    response.close();
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    try {
+      int read = in.read(buffer, offset, length);
+      bytes += Math.max(0, read);
+      return read;
+    } catch (SocketTimeoutException stalled) {
+      throw failure(
+          "no data for " + stallTimeout.toSeconds() + " s. Check the load on the node", stalled);
+    } catch (IOException broken) {
+      IOException safe = ConnectionErrorMapper.withoutContent(broken);
+      throw failure(
+          "%s. Check the node's log, and the timeouts of load balancers and firewalls"
+              .formatted(safe.getMessage()),
+          safe);
+    }
+  }
+
+  private VaultException failure(String why, IOException cause) {
+    return VaultException.broken(
+        "%sthe download stopped after %s bytes: %s"
+            .formatted(VaultOperation.SNAPSHOT.at(response.address()), bytes, why),
+        true,
+        cause);
+  }
+}

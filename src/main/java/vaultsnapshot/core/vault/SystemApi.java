@@ -1,0 +1,87 @@
+package vaultsnapshot.core.vault;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.config.Pem;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.discovery.NodeStatusReader;
+import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.UnclearChangeException;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+
+/** Shows and changes a single server. These calls need no token. */
+public record SystemApi(RequestSender sender) {
+
+  /** Reads whether a node is initialized and sealed. The node can be outside the cluster. */
+  public SealStatus sealStatus(URI node) throws VaultException, InterruptedException {
+    return new NodeStatusReader(sender).seal(node);
+  }
+
+  /** The keys of a new cluster. */
+  public record InitialKeys(Secret unsealKey, Secret rootToken) {}
+
+  /** Initializes a new server, so that a single key unseals it. */
+  public InitialKeys initialize(URI node) throws VaultException, InterruptedException {
+    JsonObject body = Json.of("secret_shares", 1, "secret_threshold", 1);
+    VaultRequest request = VaultRequest.of(VaultOperation.INITIALIZE).withBody(body);
+    JsonObject keys = sender.sendForJson(node, request);
+    return new InitialKeys(
+        new Secret(keys.getAsJsonArray("keys_base64").get(0).getAsString()),
+        new Secret(keys.get("root_token").getAsString()));
+  }
+
+  /** Returns the address that the leader has in its own configuration, if the node shows it. */
+  public Optional<String> leaderAddress(URI node) throws VaultException, InterruptedException {
+    return new NodeStatusReader(sender).leadership(node).leaderAddress();
+  }
+
+  /** Sends one unseal key to a sealed node. */
+  public void unseal(URI node, Secret key) throws VaultException, InterruptedException {
+    JsonObject body = Json.of("key", key.value());
+    sender.send(node, VaultRequest.of(VaultOperation.UNSEAL).withBody(body, key)).requireSuccess();
+  }
+
+  /**
+   * Makes a new node join the cluster of {@code leader}. The node becomes a member when you unseal
+   * it with the cluster's keys.
+   *
+   * @throws UnclearChangeException if the node may have joined
+   * @throws VaultException if the node didn't join
+   */
+  public void join(URI newNode, URI leader) throws IOException, InterruptedException {
+    VaultSettings settings = sender.settings();
+    Optional<Secret> key = settings.clientCertificate().map(client -> Pem.encode(client.key()));
+    JsonObject body =
+        Json.of(
+            "leader_api_addr", leader.toString(),
+            "leader_ca_cert", encode(settings.caCertificates()),
+            "leader_tls_servername", settings.tlsServerName(),
+            "leader_client_cert", settings.clientCertificate().flatMap(own -> encode(own.chain())),
+            "leader_client_key", key.map(Secret::value));
+    Secret[] secrets = key.stream().toArray(Secret[]::new);
+    sender.sendChange(newNode, VaultRequest.of(VaultOperation.JOIN).withBody(body, secrets));
+  }
+
+  private static Optional<String> encode(List<X509Certificate> certificates) {
+    return certificates.stream().map(Pem::encode).reduce(String::concat);
+  }
+
+  /**
+   * Makes an unsealed node with {@code ha_storage "raft"} the first member of a new Raft cluster.
+   *
+   * @throws UnclearChangeException if the node may have created the cluster
+   * @throws VaultException if the node didn't create the cluster
+   */
+  public void bootstrap(URI node) throws IOException, InterruptedException {
+    sender.sendChange(node, VaultRequest.of(VaultOperation.BOOTSTRAP).withBody(Json.of()));
+  }
+}

@@ -1,0 +1,178 @@
+package vaultsnapshot.core.vault;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.stream.CopyingInputStream;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.core.vault.login.VaultToken;
+
+/** The calls of one token to the active node. They end at the deadline of the client. */
+public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
+
+  /** Returns the same session with another deadline. */
+  public VaultSession until(Instant deadline) {
+    return new VaultSession(vault.until(deadline), node, token);
+  }
+
+  /** Returns the same session at another node, which has become active since. */
+  public VaultSession at(ActiveNode active) {
+    return new VaultSession(vault, active, token);
+  }
+
+  /** Returns the calls that show and change the Raft cluster. */
+  public RaftApi raft() {
+    return new RaftApi(vault.sender(), node.address(), token);
+  }
+
+  /** Like {@link VaultClient#data}, at the active node. */
+  public DataApi data(String namespace) {
+    return new DataApi(vault.sender(), node.address(), token, namespace);
+  }
+
+  /** Reads {@code data}. Returns nothing if Vault has none, or doesn't show it to this token. */
+  public Optional<JsonObject> read(VaultOperation operation)
+      throws VaultException, InterruptedException {
+    VaultResponse response = send(operation);
+    boolean refused =
+        response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
+    return refused ? Optional.empty() : Optional.of(response.requireData());
+  }
+
+  /**
+   * Returns the token's capabilities on {@code path} (without {@code /v1/}), such as {@code read},
+   * {@code root} or {@code deny}.
+   */
+  public List<String> capabilities(String path) throws VaultException, InterruptedException {
+    VaultRequest request =
+        request(VaultOperation.CAPABILITIES).withBody(Json.of("paths", List.of(path)));
+    List<String> names = Json.texts(vault.sender().sendForJson(node.address(), request), path);
+    if (names.isEmpty()) {
+      throw VaultOperation.CAPABILITIES.missing(node.address(), "list for " + path);
+    }
+    return names;
+  }
+
+  /**
+   * Requests a snapshot and waits for the response headers. This takes minutes if the database is
+   * large.
+   *
+   * @return the download, which you must close
+   */
+  public SnapshotDownload download() throws VaultException, InterruptedException {
+    VaultRequest request = request(VaultOperation.SNAPSHOT);
+    RequestSender sender = vault.sender();
+    Duration stall = sender.settings().timeouts().stall();
+    return sender.send(node.address(), request, open -> new SnapshotDownload(open, stall));
+  }
+
+  /**
+   * Downloads a snapshot and verifies it.
+   *
+   * @param onBytes receives the number of bytes so far
+   */
+  public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
+      throws IOException, InterruptedException {
+    try (SnapshotDownload download = download()) {
+      InputStream archive = new CopyingInputStream(new ProgressInputStream(download, onBytes), out);
+      return BoundedCall.run(
+          () -> ArchiveVerifier.verify(archive), vault.sender().deadline(), download::abort);
+    }
+  }
+
+  /** Reads how long the token will work. This uses up one of its uses if they are limited. */
+  public TokenStatus tokenStatus() throws VaultException, InterruptedException {
+    return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).requireData());
+  }
+
+  /**
+   * Revokes a token that comes from a login. Renews a given one, so that it doesn't expire before
+   * the next backup. Does so too if this thread was interrupted.
+   */
+  public RevocationResult end() throws InterruptedException {
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      return switch (token.kind()) {
+        case GIVEN -> renew();
+        case BATCH ->
+            new RevocationResult.NotNeeded("Vault can't revoke batch tokens; they expire");
+        case SERVICE, LIMITED -> revoke();
+      };
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private RevocationResult renew() throws InterruptedException {
+    try {
+      TokenStatus status = tokenStatus();
+      if (status.isLimited() || !status.expires()) {
+        return new RevocationResult.NotNeeded("The token comes from the AWS secret.");
+      }
+    } catch (VaultException unknown) {
+      // The token's policy may allow only the renewal.
+    }
+    try {
+      send(VaultOperation.RENEW).requireSuccess();
+      return new RevocationResult.NotNeeded(
+          "The token comes from the AWS secret. Each run renews it.");
+    } catch (VaultException failure) {
+      return new RevocationResult.NotRenewed(failure.getMessage());
+    }
+  }
+
+  /** Tries again at the node that is active now, because the leader may have changed. */
+  private RevocationResult revoke() throws InterruptedException {
+    Instant now = Instant.now();
+    Duration half = Duration.between(now, vault.sender().deadline()).dividedBy(2);
+    RevocationResult result = until(now.plus(half)).revokeAtNode();
+    if (result instanceof RevocationResult.Failed) {
+      try {
+        ActiveNode active = vault.findActiveNode();
+        return active.clusterId().equals(node.clusterId()) ? at(active).revokeAtNode() : result;
+      } catch (VaultException notFound) {
+        // The first result says why the revocation failed.
+      }
+    }
+    return result;
+  }
+
+  private RevocationResult revokeAtNode() throws InterruptedException {
+    try {
+      send(VaultOperation.REVOKE).requireSuccess();
+      return new RevocationResult.Revoked();
+    } catch (VaultException failure) {
+      return token.kind() == VaultToken.Kind.LIMITED && !failure.canRetry()
+          ? new RevocationResult.NotNeeded("Vault revokes the token after its last request.")
+          : new RevocationResult.Failed(failure.getMessage());
+    }
+  }
+
+  private VaultResponse send(VaultOperation operation) throws VaultException, InterruptedException {
+    return vault.sender().send(node.address(), request(operation));
+  }
+
+  private VaultRequest request(VaultOperation operation) {
+    return VaultRequest.of(operation).withToken(token.value());
+  }
+}

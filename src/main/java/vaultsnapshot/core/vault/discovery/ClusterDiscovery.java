@@ -1,0 +1,172 @@
+package vaultsnapshot.core.vault.discovery;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.TrustedHosts;
+import vaultsnapshot.core.vault.http.VaultErrorHints;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+
+/**
+ * Finds the active node.
+ *
+ * <p>The search always asks every address. A node that lost contact with its cluster can still
+ * report itself as the leader. Only the higher Raft indexes of the other nodes show that its data
+ * is old.
+ */
+public final class ClusterDiscovery {
+  private final List<URI> addresses;
+
+  private final TrustedHosts trustedHosts;
+  private final NodeStatusReader statusReader;
+
+  private final List<NodeStatus> nodes = new ArrayList<>();
+  private final Map<URI, VaultException> failures = new LinkedHashMap<>();
+
+  /** Creates a search that can run once. */
+  public ClusterDiscovery(List<URI> addresses, RequestSender sender) {
+    this.addresses = addresses;
+    this.trustedHosts = sender.trustedHosts();
+    this.statusReader = new NodeStatusReader(sender);
+  }
+
+  /**
+   * Asks the configured addresses, then the leaders that standbys report.
+   *
+   * @return the active node, with the highest Raft index that any node has applied
+   * @throws VaultException if there is no active node now, or you must change something first
+   */
+  public ActiveNode find() throws VaultException, InterruptedException {
+    readStatuses(addresses);
+    readStatuses(otherLeaders());
+    if (nodes.stream().noneMatch(node -> node.leadership().isLeader())) {
+      searchBehindAddresses();
+    }
+    requireSingleCluster();
+    NodeStatus active =
+        nodes.stream()
+            .filter(node -> node.leadership().isLeader())
+            .max(Comparator.comparingLong(node -> node.leadership().appliedIndex()))
+            .orElseThrow(this::noActiveNode);
+    SealStatus seal = active.seal();
+    return new ActiveNode(
+        active.address(),
+        active.clusterId(),
+        seal.version(),
+        nodes.stream().mapToLong(node -> node.leadership().appliedIndex()).max().orElseThrow(),
+        seal.type(),
+        seal.shares(),
+        seal.threshold());
+  }
+
+  /** Asks all nodes at the same time, because each unreachable address takes a full timeout. */
+  private void readStatuses(Collection<URI> targets) throws InterruptedException {
+    List<Callable<NodeStatus>> requests =
+        targets.stream()
+            .map(address -> (Callable<NodeStatus>) () -> statusReader.status(address))
+            .toList();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Iterator<URI> address = targets.iterator();
+      for (Future<NodeStatus> future : threads.invokeAll(requests)) {
+        URI asked = address.next();
+        if (future.state() == Future.State.SUCCESS) {
+          nodes.add(future.resultNow());
+        } else if (future.exceptionNow() instanceof VaultException failure) {
+          failures.put(asked, failure);
+        } else {
+          throw new IllegalStateException(future.exceptionNow());
+        }
+      }
+    }
+  }
+
+  /** Searches behind load balancers and DNS names, which can lead to several nodes. */
+  private void searchBehindAddresses() throws InterruptedException {
+    for (URI address : addresses) {
+      VaultException failure = failures.get(address);
+      if (failure != null && failure.canRetry()) {
+        // Nothing answered, and each attempt would take a full timeout.
+        continue;
+      }
+      try {
+        LeaderStatus leader = statusReader.findLeader(address);
+        if (leader.isLeader()) {
+          nodes.add(statusReader.status(address).withLeadership(leader));
+          return;
+        }
+      } catch (VaultException unusable) {
+        // The first answer from this address is already known.
+      }
+    }
+  }
+
+  private Set<URI> otherLeaders() {
+    Set<URI> leaders = new LinkedHashSet<>();
+    for (NodeStatus node : nodes) {
+      if (!node.leadership().isLeader() && node.leadership().leaderAddress().isPresent()) {
+        String leader = node.leadership().leaderAddress().get();
+        try {
+          leaders.add(
+              trustedHosts.checkLeader(
+                  VaultOperation.LEADER.at(node.address()), node.address(), leader));
+        } catch (VaultException refused) {
+          if (!node.isStandbyBehindTunnel()) {
+            failures.put(node.address(), refused);
+          }
+        }
+      }
+    }
+    addresses.forEach(leaders::remove);
+    return leaders;
+  }
+
+  private void requireSingleCluster() throws VaultException {
+    if (nodes.stream().map(NodeStatus::clusterId).distinct().count() > 1) {
+      throw new VaultException(
+          "VAULT_ADDR contains addresses of several clusters: %s. Use one function and one AWS secret for each cluster"
+              .formatted(
+                  Problems.firstOf(
+                      nodes.stream()
+                          .map(node -> node.address() + " belongs to " + node.clusterId())
+                          .toList(),
+                      ", ")));
+    }
+  }
+
+  private VaultException noActiveNode() {
+    List<String> reasons =
+        Stream.concat(
+                nodes.stream().map(NodeStatus::describe),
+                failures.values().stream().map(VaultException::getMessage))
+            .toList();
+    Optional<String> hint =
+        nodes.stream()
+            .filter(node -> node.leadership().leaderAddress().isPresent())
+            .findFirst()
+            .map(node ->
+                node.isStandbyBehindTunnel() ? VaultErrorHints.TUNNEL : VaultErrorHints.BALANCER);
+    String message =
+        "No active node was found. "
+            + Problems.firstOf(reasons, ". ")
+            + hint.map(text -> ". " + text).orElse("");
+    boolean permanent =
+        nodes.isEmpty() && failures.values().stream().noneMatch(VaultException::canRetry);
+    return permanent ? new VaultException(message) : VaultException.temporary(message);
+  }
+}

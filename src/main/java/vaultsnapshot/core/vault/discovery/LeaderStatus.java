@@ -1,0 +1,29 @@
+package vaultsnapshot.core.vault.discovery;
+
+import com.google.gson.JsonObject;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * The response of {@code sys/leader}.
+ *
+ * @param isLeader whether the node is the leader
+ * @param leaderAddress the leader's api_addr; empty without a leader, or if the listener hides it
+ * @param appliedIndex the last Raft entry that the node has applied. Applied entries are replicated
+ *     to a majority, so every current snapshot contains them. This isn't true of {@code
+ *     raft_committed_index}, which in Vault is the last entry that a node has received.
+ */
+public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, long appliedIndex) {
+
+  /** Returns empty if the node doesn't use Raft. */
+  static Optional<LeaderStatus> read(JsonObject json) {
+    Optional<Boolean> isLeader = Json.flag(json, "is_self");
+    Optional<Long> applied = Json.wholeNumber(json, "raft_applied_index");
+    if (isLeader.isEmpty() || applied.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> leader =
+        Json.line(json, "leader_address").filter(address -> !address.isBlank());
+    return Optional.of(new LeaderStatus(isLeader.get(), leader, applied.get()));
+  }
+}

@@ -1,0 +1,101 @@
+package vaultsnapshot.core.vault.discovery;
+
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+
+/** Reads a node's health, seal and leader status. These requests need no token. */
+public record NodeStatusReader(RequestSender sender) {
+  private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(10);
+
+  /** Through a load balancer that chooses at random, this finds one of three nodes in 99.9 %. */
+  private static final int MAX_CONNECTIONS = 20;
+
+  /**
+   * Returns the status of a node that belongs to an unsealed Raft cluster.
+   *
+   * @throws vaultsnapshot.core.vault.http.VaultException for every other node
+   */
+  NodeStatus status(URI address) throws VaultException, InterruptedException {
+    requireUsable(address);
+    SealStatus seal = seal(address);
+    String storage = seal.storageType().orElse("raft");
+    if (!storage.equals("raft")) {
+      throw new VaultException(
+          "%sthe cluster's storage is '%s', but only Raft storage has snapshots. Back up the storage itself"
+              .formatted(VaultOperation.SEAL_STATUS.at(address), storage));
+    }
+    String clusterId =
+        seal.clusterId()
+            .orElseThrow(() ->
+                VaultException.temporary(
+                    "%sthe node reports no cluster_id yet. Try again later"
+                        .formatted(VaultOperation.SEAL_STATUS.at(address))));
+    // Read the Raft index last, so that it is current.
+    return new NodeStatus(address, seal, clusterId, leadership(address));
+  }
+
+  public SealStatus seal(URI address) throws VaultException, InterruptedException {
+    return SealStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.SEAL_STATUS)))
+        .orElseThrow(() -> VaultOperation.SEAL_STATUS.missing(address, "seal status"));
+  }
+
+  /**
+   * Returns the status of the leader if {@code address} leads to it, or of a standby.
+   *
+   * <p>Each connection through a load balancer, or to a DNS name with several IP addresses, can
+   * lead to another node. The last connection stays open, so the next requests reach the same node.
+   */
+  public LeaderStatus findLeader(URI address) throws VaultException, InterruptedException {
+    Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
+    for (int i = 1; i < MAX_CONNECTIONS && Instant.now().isBefore(limit); i++) {
+      try {
+        LeaderStatus status = leadership(address);
+        if (status.isLeader()) {
+          return status;
+        }
+      } catch (VaultException unusable) {
+        // The next node may be the leader.
+      }
+      sender.transport().connectToOtherNodes();
+    }
+    return leadership(address);
+  }
+
+  public LeaderStatus leadership(URI address) throws VaultException, InterruptedException {
+    return LeaderStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER)))
+        .orElseThrow(() ->
+            VaultOperation.LEADER.missing(
+                address, "raft_applied_index (Vault 1.4 or later, OpenBao)"));
+  }
+
+  /** Throws an exception if the node is neither active nor a standby. */
+  private void requireUsable(URI address) throws VaultException, InterruptedException {
+    VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));
+    // Load balancers and quotas send the same status codes, but without this field.
+    if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
+      response.requireSuccess();
+      throw VaultOperation.HEALTH.missing(address, "health status");
+    }
+    String problem =
+        switch (response.status()) {
+          // Active, standby, performance standby, and standby that can't reach the active node.
+          case 200, 429, 473, 474 -> "";
+          case 472 ->
+              "is a disaster recovery secondary (472), which has no snapshots. Set VAULT_ADDR to the primary cluster";
+          case 501 -> "isn't initialized (501). Run 'vault operator init', or correct VAULT_ADDR";
+          case 503 -> "is sealed (503). Unseal it";
+          case 530 -> "was removed from its cluster (530). Remove it from VAULT_ADDR";
+          default -> throw response.failure();
+        };
+    if (!problem.isEmpty()) {
+      throw new VaultException(VaultOperation.HEALTH.at(address) + "the node " + problem);
+    }
+  }
+}

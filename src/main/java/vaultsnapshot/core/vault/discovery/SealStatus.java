@@ -1,0 +1,51 @@
+package vaultsnapshot.core.vault.discovery;
+
+import com.google.gson.JsonObject;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * The response of {@code sys/seal-status}.
+ *
+ * @param type the type of the seal, such as {@code shamir} or {@code awskms}
+ * @param shares the number of unseal or recovery keys
+ * @param threshold the number of keys that are needed
+ * @param clusterId empty while the node is sealed
+ * @param clusterName empty while the node is sealed, or if the listener hides it
+ * @param version empty if the listener hides it
+ */
+public record SealStatus(
+    boolean initialized,
+    boolean sealed,
+    String type,
+    int shares,
+    int threshold,
+    Optional<String> clusterId,
+    String clusterName,
+    Optional<String> storageType,
+    String version) {
+
+  /** Returns empty if {@code json} isn't a seal status. */
+  static Optional<SealStatus> read(JsonObject json) {
+    return Json.flag(json, "sealed")
+        .map(sealed ->
+            new SealStatus(
+                Json.flag(json, "initialized").orElse(true),
+                sealed,
+                text(json, "type"),
+                count(json, "n"),
+                count(json, "t"),
+                Json.line(json, "cluster_id").filter(id -> !id.isEmpty()),
+                text(json, "cluster_name"),
+                Json.line(json, "storage_type").filter(type -> !type.isEmpty()),
+                text(json, "version")));
+  }
+
+  private static String text(JsonObject json, String name) {
+    return Json.line(json, name).orElse("");
+  }
+
+  private static int count(JsonObject json, String name) {
+    return Math.toIntExact(Json.wholeNumber(json, name).filter(n -> n >= 0 && n <= 255).orElse(0L));
+  }
+}

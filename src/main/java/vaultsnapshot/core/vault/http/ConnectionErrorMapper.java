@@ -1,0 +1,128 @@
+package vaultsnapshot.core.vault.http;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.apache.hc.core5.http.MalformedChunkCodingException;
+import org.apache.hc.core5.http.NoHttpResponseException;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.Failures;
+
+/** Turns connection errors into exceptions that say what to change. */
+public final class ConnectionErrorMapper {
+  private static final String CLIENT_CERTIFICATE =
+      "If the listener demands a client certificate, store one that it trusts as client_cert and client_key in the AWS secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
+
+  private ConnectionErrorMapper() {}
+
+  static VaultException explain(
+      VaultSettings settings, URI address, VaultRequest request, IOException failure) {
+    Optional<URI> proxy = settings.proxy().proxyFor(address);
+    String prefix =
+        request.operation().at(address)
+            + proxy.map(uri -> "through the proxy " + uri + ": ").orElse("");
+    if (failure instanceof SSLException tls) {
+      return explain(settings, address, prefix, tls);
+    }
+    if (failure instanceof UnknownHostException) {
+      String reason =
+          "the name %s can't be resolved. Check its spelling and the DNS settings"
+              .formatted(VaultAddressParser.host(proxy.orElse(address)));
+      return VaultException.broken(prefix + reason, false, failure);
+    }
+    if (failure instanceof ConnectTimeoutException
+        || failure instanceof ConnectException
+        || failure instanceof NoRouteToHostException) {
+      String hint =
+          proxy.isPresent()
+              ? "Check HTTPS_PROXY, or add Vault's host to NO_PROXY"
+              : "Check that Vault listens on this port, and that routes, firewalls and security groups allow the connection";
+      String reason = "no connection (%s). %s".formatted(failure.getMessage(), hint);
+      return VaultException.broken(prefix + reason, false, failure);
+    }
+    IOException safe = withoutContent(failure);
+    String reason = unanswered(settings, address, request.operation(), safe);
+    return VaultException.broken(prefix + reason, true, safe);
+  }
+
+  private static String unanswered(
+      VaultSettings settings, URI address, VaultOperation operation, IOException failure) {
+    String closed = "the server closed the connection (%s). ".formatted(failure.getMessage());
+    String late = "no answer within %s s".formatted(operation.timeout(settings).toSeconds());
+    return switch (failure) {
+      case SocketTimeoutException _ when operation == VaultOperation.SNAPSHOT ->
+          late + ". Vault reads its whole database before it answers. Check the load on the node";
+      case SocketTimeoutException _ -> late;
+      case NoHttpResponseException _ -> "the server closed the connection without a response";
+      // A server with TLS closes the connection when it gets a long request without TLS.
+      case SocketException _ when address.getScheme().equals("http") ->
+          closed + "If it uses TLS, set VAULT_ADDR to its https:// address";
+      // The server refuses a client certificate after the TLS handshake, and closes the connection.
+      case SocketException _ when !operation.transfersSnapshot() -> closed + CLIENT_CERTIFICATE;
+      default -> "the request failed: " + failure.getMessage();
+    };
+  }
+
+  private static VaultException explain(
+      VaultSettings settings, URI address, String prefix, SSLException failure) {
+    Throwable rootCause = Failures.chain(failure).getLast();
+    String message = String.valueOf(rootCause.getMessage()).replaceFirst("\\.$", "");
+    String hint =
+        switch (rootCause) {
+          case EOFException _, SocketTimeoutException _ -> "";
+          case SocketException _ -> CLIENT_CERTIFICATE;
+          case CertificateExpiredException _ -> "The server's certificate has expired. Renew it";
+          case CertificateNotYetValidException _ ->
+              "The server's certificate isn't valid yet. Check the clocks, or renew it";
+          // The JDK has no special exception for a wrong name. Its messages begin with "No ".
+          case CertificateException _ when message.startsWith("No ") ->
+              wrongName(settings, address);
+          case SSLPeerUnverifiedException _ -> wrongName(settings, address);
+          case GeneralSecurityException _ when message.contains("not a CA certificate") ->
+              "The certificate in ca_cert may not sign others, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert";
+          case GeneralSecurityException _ when !settings.caCertificates().isEmpty() ->
+              "No CA in ca_cert signed the certificate that the server sent. Add the intermediate certificate to ca_cert, or the right root certificate (command line: VAULT_CACERT)";
+          case GeneralSecurityException _ ->
+              "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the AWS secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
+          default -> "Check that the port uses TLS. " + CLIENT_CERTIFICATE;
+        };
+    String text = hint.isEmpty() ? message : message + ". " + hint;
+    return rootCause instanceof IOException && !(rootCause instanceof SSLException)
+        ? VaultException.broken(
+            prefix + "the TLS connection was interrupted: " + text, true, failure)
+        : new VaultException(prefix + "TLS failed: " + text, failure);
+  }
+
+  private static String wrongName(VaultSettings settings, URI address) {
+    return (settings.addresses().contains(address)
+            ? "In VAULT_ADDR, use a name from the certificate"
+            : "This address is the api_addr of a node. Correct it there, or add it to the certificate")
+        + ". Or set tls_server_name in the AWS secret (command line: VAULT_TLS_SERVER_NAME)";
+  }
+
+  /**
+   * Replaces exceptions that quote received data, because it can contain a secret or a part of a
+   * snapshot.
+   */
+  public static IOException withoutContent(IOException failure) {
+    return failure instanceof ClientProtocolException
+            || failure instanceof MalformedChunkCodingException
+        ? new IOException("the response isn't valid HTTP. Check that the address is Vault's API")
+        : failure;
+  }
+}

@@ -1,0 +1,82 @@
+package vaultsnapshot.core.vault.http;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+
+/** A response whose body isn't read yet. */
+public record OpenResponse(
+    VaultRequest request, URI address, HttpUriRequestBase exchange, ClassicHttpResponse response)
+    implements Closeable {
+  /** By default, Vault accepts secrets up to this size. Most responses are small. */
+  private static final int MAX_BODY_MIB = 32;
+
+  public int status() {
+    return response.getCode();
+  }
+
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue);
+  }
+
+  public InputStream body() throws IOException {
+    HttpEntity entity = response.getEntity();
+    return entity == null ? InputStream.nullInputStream() : entity.getContent();
+  }
+
+  /** Reads the body and closes the response. */
+  public VaultResponse read() throws IOException {
+    try {
+      byte[] text = body().readNBytes((MAX_BODY_MIB << 20) + 1);
+      if (text.length > MAX_BODY_MIB << 20) {
+        throw new IOException("the response has more than " + MAX_BODY_MIB + " MiB");
+      }
+      return new VaultResponse(
+          request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8));
+    } finally {
+      close();
+    }
+  }
+
+  /** Closes the connection and ends a blocked read. Any thread may call this, also repeatedly. */
+  public void abort() {
+    exchange.abort();
+  }
+
+  /**
+   * Closes the connection unless the body was read completely. Otherwise the HTTP client would read
+   * the rest of the body.
+   */
+  @Override
+  public void close() {
+    abort();
+    try {
+      response.close();
+    } catch (IOException expected) {
+      // abort() closed the connection.
+    }
+  }
+
+  /** Vault sends seconds. Dates, which some proxies send, are ignored. */
+  private Duration retryAfter() {
+    return header("Retry-After")
+        .map(String::strip)
+        .filter(value -> value.matches("\\d{1,6}"))
+        .map(value -> Duration.ofSeconds(Long.parseLong(value)))
+        .orElse(Duration.ZERO);
+  }
+
+  /** Leaves out the headers, which can contain a token. */
+  @Override
+  public String toString() {
+    return request.toString();
+  }
+}

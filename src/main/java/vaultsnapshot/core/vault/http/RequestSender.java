@@ -1,0 +1,185 @@
+package vaultsnapshot.core.vault.http;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.core5.http.HttpEntity;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.tasks.BoundedCall;
+
+/**
+ * Sends requests and follows redirects, but only to trusted hosts.
+ *
+ * <p>A Vault standby answers 307 with the leader's address if it can't serve a request.
+ *
+ * @param deadline when all requests end
+ */
+public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, Instant deadline) {
+  private static final int MAX_ADDRESSES = 4;
+
+  public VaultSettings settings() {
+    return trustedHosts.settings();
+  }
+
+  /** Returns the same sender with another deadline. */
+  public RequestSender until(Instant other) {
+    return new RequestSender(transport, trustedHosts, other);
+  }
+
+  /** Reads a response on the thread that sent the request. */
+  @FunctionalInterface
+  public interface Reader<T> {
+    T read(OpenResponse response) throws IOException;
+  }
+
+  /**
+   * Sends a request and reads the response, whatever its status.
+   *
+   * @throws VaultException if there is no response, or if it redirects to an untrusted host
+   */
+  public VaultResponse send(URI address, VaultRequest request)
+      throws VaultException, InterruptedException {
+    return send(address, request, OpenResponse::read);
+  }
+
+  /** Sends a request and throws if the response is an error or isn't JSON. */
+  public JsonObject sendForJson(URI address, VaultRequest request)
+      throws VaultException, InterruptedException {
+    VaultResponse response = send(address, request).requireSuccess();
+    return response.json().orElseThrow(() -> response.lacks("JSON object"));
+  }
+
+  /**
+   * Sends a request that changes the cluster, so it must not be repeated blindly.
+   *
+   * @throws UnclearChangeException if the cluster may have been changed
+   */
+  public void sendChange(URI address, VaultRequest request)
+      throws IOException, InterruptedException {
+    try {
+      send(address, request).requireAccepted();
+    } catch (VaultException failure) {
+      throw failure.unanswered()
+          ? new UnclearChangeException(
+              failure,
+              "The change may have been made despite the error. Check the node's log and the Raft configuration before you repeat it")
+          : failure;
+    }
+  }
+
+  /**
+   * Sends a request and reads the response with {@code reader}.
+   *
+   * @param reader must close the response or return it, unless it throws
+   */
+  public <T> T send(URI first, VaultRequest request, Reader<T> reader)
+      throws VaultException, InterruptedException {
+    Set<URI> visited = new LinkedHashSet<>();
+    URI address = first;
+    while (true) {
+      visited.add(address);
+      Result<T> result;
+      try {
+        result = exchange(address, request, transport.prepare(address, request), reader);
+      } catch (VaultException failure) {
+        boolean unreachable =
+            failure.canRetry() && !failure.unanswered() && failure.getCause() != null;
+        throw unreachable && visited.size() > 1
+            ? VaultException.temporary(
+                "%s. %s redirected there. %s"
+                    .formatted(failure.getMessage(), first, VaultErrorHints.BALANCER))
+            : failure;
+      }
+      if (result.value().isPresent()) {
+        return result.value().get();
+      }
+      address = redirectTarget(result.response(), visited);
+    }
+  }
+
+  /**
+   * Sends a large body that can be read only once. It waits for the node's 100 Continue, so that
+   * the node can refuse the request before gigabytes are sent.
+   */
+  public VaultResponse upload(URI address, VaultRequest request, HttpEntity body)
+      throws VaultException, InterruptedException {
+    HttpUriRequestBase http = transport.prepare(address, request);
+    http.setEntity(body);
+    http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
+    Result<VaultResponse> result = exchange(address, request, http, OpenResponse::read);
+    return result
+        .value()
+        .orElseThrow(() ->
+            VaultException.temporary(
+                "%sthe node redirects to another one, so it no longer leads the cluster. Run the command again. %s"
+                    .formatted(request.operation().at(address), VaultErrorHints.BALANCER)));
+  }
+
+  private <T> Result<T> exchange(
+      URI address, VaultRequest request, HttpUriRequestBase http, Reader<T> reader)
+      throws VaultException, InterruptedException {
+    try {
+      return BoundedCall.run(
+          () -> read(transport.send(address, request, http), reader), deadline, http::abort);
+    } catch (VaultException explained) {
+      throw explained;
+    } catch (IOException failure) {
+      throw ConnectionErrorMapper.explain(settings(), address, request, failure);
+    }
+  }
+
+  private static <T> Result<T> read(OpenResponse response, Reader<T> reader) throws IOException {
+    if (response.status() / 100 == 3) {
+      response.close();
+      return new Result<>(response, Optional.empty());
+    }
+    try {
+      return new Result<>(response, Optional.of(reader.read(response)));
+    } catch (IOException | RuntimeException failure) {
+      response.close();
+      throw failure;
+    }
+  }
+
+  private URI redirectTarget(OpenResponse response, Set<URI> visited) throws VaultException {
+    VaultRequest request = response.request();
+    String prefix = request.operation().at(response.address());
+    String location = response.header("Location").orElse("");
+    if (response.status() < 307 || !location.endsWith(request.path())) {
+      throw new VaultException(
+          "%sredirects with status %s to something other than Vault. Set VAULT_ADDR to Vault's own address"
+              .formatted(prefix, response.status()));
+    }
+    String leader = location.substring(0, location.length() - request.path().length());
+    URI target = checkLeader(prefix, response.address(), leader);
+    if (visited.contains(target) || visited.size() >= MAX_ADDRESSES) {
+      throw VaultException.temporary(
+          "%sthe nodes redirect to each other in a loop (%s). If this lasts, set api_addr of every node to the node's own address"
+              .formatted(prefix, visited));
+    }
+    return target;
+  }
+
+  /**
+   * Returns the leader's address if it is trusted.
+   *
+   * <p>Only the active node gets requests with tokens. So if it redirects, another node became
+   * active, or a load balancer chose a standby. Another attempt can succeed.
+   */
+  private URI checkLeader(String prefix, URI node, String leader) throws VaultException {
+    try {
+      return trustedHosts.checkLeader(prefix, node, leader);
+    } catch (VaultException refused) {
+      throw VaultException.temporary(refused.getMessage());
+    }
+  }
+
+  /** A response and the value that was read from it. Redirects have no value. */
+  private record Result<T>(OpenResponse response, Optional<T> value) {}
+}

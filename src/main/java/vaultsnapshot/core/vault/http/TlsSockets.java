@@ -1,0 +1,96 @@
+package vaultsnapshot.core.vault.http;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
+import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.config.ClientCertificate;
+import vaultsnapshot.core.config.VaultSettings;
+
+/**
+ * Creates TLS sockets with the configured CAs, server name and client certificate. They always
+ * compare the server's name with its certificate.
+ */
+public final class TlsSockets {
+  private static final char[] NO_PASSWORD = {};
+
+  private TlsSockets() {}
+
+  static TlsSocketStrategy of(VaultSettings settings) {
+    SSLContext context = context(settings.caCertificates(), settings.clientCertificate());
+    TlsSocketStrategy checkedByJvm =
+        new DefaultClientTlsStrategy(context, HostnameVerificationPolicy.BUILTIN, null);
+    // The JVM refuses all names with an underscore.
+    TlsSocketStrategy checkedByClient =
+        new DefaultClientTlsStrategy(
+            context, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());
+    return (socket, host, port, attachment, http) -> {
+      // The JVM sends this name as SNI and compares it with the server's certificate.
+      String name = settings.tlsServerName().orElse(host);
+      return (name.contains("_") ? checkedByClient : checkedByJvm)
+          .upgrade(socket, name, port, attachment, http);
+    };
+  }
+
+  private static SSLContext context(
+      List<X509Certificate> cas, Optional<ClientCertificate> clientCertificate) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          clientCertificate.isPresent() ? keyManagers(clientCertificate.get()) : null,
+          cas.isEmpty() ? null : trustManagers(cas),
+          null);
+      return context;
+    } catch (GeneralSecurityException | IOException impossible) {
+      throw new IllegalStateException("TLS can't be set up in this JVM", impossible);
+    }
+  }
+
+  private static KeyManager[] keyManagers(ClientCertificate clientCertificate)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = emptyStore();
+    Certificate[] chain = clientCertificate.chain().toArray(Certificate[]::new);
+    store.setKeyEntry("client", clientCertificate.key(), NO_PASSWORD, chain);
+    KeyManagerFactory factory =
+        KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(store, NO_PASSWORD);
+    return factory.getKeyManagers();
+  }
+
+  private static TrustManager[] trustManagers(List<X509Certificate> cas)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = emptyStore();
+    for (X509Certificate ca : cas) {
+      store.setCertificateEntry("ca-" + store.size(), ca);
+    }
+    return trustManagers(store);
+  }
+
+  /** Returns trust managers for the CAs in {@code store}, or for the JVM's CAs if it is null. */
+  public static TrustManager[] trustManagers(@Nullable KeyStore store)
+      throws GeneralSecurityException {
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(store);
+    return factory.getTrustManagers();
+  }
+
+  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, NO_PASSWORD);
+    return store;
+  }
+}

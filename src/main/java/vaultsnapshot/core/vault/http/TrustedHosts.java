@@ -1,0 +1,98 @@
+package vaultsnapshot.core.vault.http;
+
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.config.VaultSettings;
+
+/**
+ * Decides whether a host that a node reports as the leader may receive tokens and passwords.
+ *
+ * <p>Trusted hosts are those of the configured addresses and those that match the secret's
+ * allowed_hosts. If ca_cert contains a private root CA, every host is trusted, because the
+ * connection succeeds only if this CA certified the host.
+ */
+public record TrustedHosts(VaultSettings settings) {
+
+  /**
+   * Checks the leader's address that a node reports.
+   *
+   * @param prefix the beginning of error messages
+   * @param node the node that reports the address
+   * @throws VaultException if the address is invalid or its host isn't trusted
+   */
+  public URI checkLeader(String prefix, URI node, String address) throws VaultException {
+    URI leader;
+    try {
+      leader = VaultAddressParser.parse(address);
+    } catch (VaultAddressParser.UnusableAddressException unusable) {
+      // An @ can follow a password.
+      throw new VaultException(
+          "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
+              .formatted(
+                  prefix, address.contains("@") ? "" : address + " ", unusable.getMessage()));
+    }
+    if (!leader.getScheme().equals(node.getScheme())) {
+      throw new VaultException(
+          "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
+              .formatted(prefix, leader, node.getScheme()));
+    }
+    if (!contains(leader)) {
+      throw new VaultException(
+          "%sthe leader %s isn't a trusted host, so nothing was sent there. If it belongs to the cluster, add %s to VAULT_ADDR"
+              .formatted(prefix, leader, leader));
+    }
+    return leader;
+  }
+
+  /** Returns whether {@code target} may receive tokens and passwords. */
+  public boolean contains(URI target) {
+    if (target.getScheme().equals("http")) {
+      return VaultAddressParser.isLoopback(target);
+    }
+    String host = VaultAddressParser.host(target);
+    return settings.addresses().stream().map(VaultAddressParser::host).anyMatch(host::equals)
+        || settings.allowedHosts().stream().anyMatch(pattern -> pattern.matches(target))
+        || hasPrivateCa();
+  }
+
+  /**
+   * A public CA certifies any host, so its certificates don't prove that a host is trusted. An
+   * intermediate certificate doesn't show whether its CA is public, so its root must be there too.
+   */
+  private boolean hasPrivateCa() {
+    List<X509Certificate> cas = settings.caCertificates();
+    Set<X500Principal> subjects =
+        cas.stream()
+            .map(X509Certificate::getSubjectX500Principal)
+            .collect(Collectors.toUnmodifiableSet());
+    if (cas.isEmpty()
+        || !cas.stream()
+            .map(X509Certificate::getIssuerX500Principal)
+            .allMatch(subjects::contains)) {
+      return false;
+    }
+    Set<PublicKey> publicCas = publicCas();
+    return cas.stream().map(X509Certificate::getPublicKey).noneMatch(publicCas::contains);
+  }
+
+  private static Set<PublicKey> publicCas() {
+    try {
+      return Arrays.stream(TlsSockets.trustManagers(null))
+          .filter(X509TrustManager.class::isInstance)
+          .flatMap(manager -> Arrays.stream(((X509TrustManager) manager).getAcceptedIssuers()))
+          .map(X509Certificate::getPublicKey)
+          .collect(Collectors.toUnmodifiableSet());
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("The JVM's CAs can't be read", impossible);
+    }
+  }
+}

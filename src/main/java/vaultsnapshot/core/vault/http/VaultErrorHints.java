@@ -1,0 +1,91 @@
+package vaultsnapshot.core.vault.http;
+
+import java.util.List;
+
+/** Says what to change after an error that Vault reports. */
+public final class VaultErrorHints {
+  /** What to change if a load balancer also uses standbys. */
+  public static final String BALANCER =
+      "If VAULT_ADDR is a load balancer, correct it. Send requests only to the active node: use /v1/sys/health without standbyok as the health check";
+
+  /** What to change if a port on this machine leads to a standby. */
+  public static final String TUNNEL =
+      "VAULT_ADDR is a port on this machine that leads to a standby. Forward it to the active node, on Kubernetes with: kubectl port-forward service/vault-active 8200";
+
+  /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
+  public static final String INVALID_TOKEN =
+      "The token has expired, was revoked, or belongs to another cluster. On the command line, run 'vault login' again";
+
+  /** What to change if Vault's message contains {@code errorPart}. */
+  private record Hint(String errorPart, String text) {}
+
+  private static final String NOT_RAFT =
+      "The cluster's storage is not Raft, and only Raft storage has snapshots";
+
+  private static final String READ_TIMEOUT =
+      "Vault stopped reading the upload. Increase http_read_timeout in the listener's configuration, for example to 30m, and restart the node";
+
+  private static final String HAS_CLUSTER =
+      "The node already belongs to a Raft cluster and needs no bootstrap";
+
+  private static final List<Hint> BY_ERROR =
+      List.of(
+          new Hint("HTTP request to an HTTPS server", "Use https:// in VAULT_ADDR"),
+          new Hint("invalid token", INVALID_TOKEN),
+          new Hint("raft storage is not in use", NOT_RAFT),
+          new Hint("not supported", NOT_RAFT),
+          new Hint(
+              "unavailable in namespaces",
+              "A proxy adds an X-Vault-Namespace header. Remove it there: snapshots exist only in the root namespace"),
+          new Hint("is sealed", "Unseal the node"),
+          new Hint("i/o timeout", READ_TIMEOUT),
+          new Hint("unexpected EOF", READ_TIMEOUT),
+          new Hint("failed to read request body", READ_TIMEOUT),
+          new Hint(
+              "snapshot-force",
+              "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/restore.md describes under 'Cluster lost'"),
+          new Hint("already has state", HAS_CLUSTER),
+          new Hint("keyring already present", HAS_CLUSTER),
+          new Hint(
+              "readonly storage",
+              "Set disable_standby_reads = true in the node's configuration, then restart and unseal it. Otherwise OpenBao can't write while it starts the Raft cluster"),
+          new Hint(
+              "raft backend not in use",
+              "Only a node with ha_storage \"raft\" in its configuration can be bootstrapped"));
+
+  private VaultErrorHints() {}
+
+  /** Returns the hint, or an empty text if Vault's message is clear enough. */
+  public static String of(VaultOperation operation, int status, String errors) {
+    for (Hint hint : BY_ERROR) {
+      if (errors.contains(hint.errorPart())) {
+        return hint.text();
+      }
+    }
+    if (operation == VaultOperation.JOIN && (status == 400 || status == 500)) {
+      return "The new node didn't join. Check its log. It must reach the leader and have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
+    }
+    if (status == 504 && operation.transfersSnapshot()) {
+      return "A load balancer or proxy before Vault didn't wait long enough. Vault reads its whole database before it answers. Increase the time-out there, for example to 10 minutes, or use the nodes' own addresses";
+    }
+    return switch (status) {
+      case 403 ->
+          "The token's policy in the root namespace needs: %s. Or the token has expired, is used up, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
+              .formatted(operation.policy());
+      case 404 ->
+          "Snapshots don't need Vault Enterprise, but Vault 1.4 or later, or OpenBao, with Raft storage. Check VAULT_ADDR";
+      case 413 -> "Increase the maximum size of a request in the server or load balancer";
+      case 429 ->
+          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config";
+      case 500 -> "Check the node's log";
+      case 502, 504 -> "The load balancer found no healthy node. Check its targets";
+      case 503 -> "The node has no leader or is overloaded. Check sys/health of every node";
+      default -> "";
+    };
+  }
+
+  /** Returns whether the cluster doesn't use Raft storage. */
+  static boolean isNotRaft(String errors) {
+    return errors.contains("raft storage is not in use") || errors.contains("not supported");
+  }
+}

@@ -1,0 +1,63 @@
+package vaultsnapshot.core.vault.http;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * A request to Vault failed. The message contains the address, the operation, the error and what to
+ * change.
+ */
+public final class VaultException extends ExplainedException {
+  private final boolean unanswered;
+  private final Duration retryAfter;
+
+  /** Creates a failure that another attempt can't fix. */
+  public VaultException(String message) {
+    this(message, null);
+  }
+
+  /** Creates a failure that another attempt can't fix. */
+  public VaultException(String message, @Nullable Throwable cause) {
+    this(message, false, false, Duration.ZERO, cause);
+  }
+
+  private VaultException(
+      String message,
+      boolean canRetry,
+      boolean unanswered,
+      Duration retryAfter,
+      @Nullable Throwable cause) {
+    super(message, canRetry, cause);
+    this.unanswered = unanswered;
+    this.retryAfter = retryAfter;
+  }
+
+  /** Returns a failure that can pass, for example because a node is busy or in an election. */
+  public static VaultException temporary(String message) {
+    return temporary(message, Duration.ZERO);
+  }
+
+  static VaultException temporary(String message, Duration retryAfter) {
+    return new VaultException(message, true, false, retryAfter, null);
+  }
+
+  /**
+   * Returns a failure of the connection.
+   *
+   * @param sent whether the request may have reached the node
+   */
+  public static VaultException broken(String message, boolean sent, Throwable cause) {
+    return new VaultException(message, true, sent, Duration.ZERO, cause);
+  }
+
+  /** Returns whether the node may have processed the request although it didn't respond. */
+  public boolean unanswered() {
+    return unanswered;
+  }
+
+  /** Returns the pause that the node requested (Retry-After), or zero. */
+  public Duration retryAfter() {
+    return retryAfter;
+  }
+}

@@ -1,0 +1,95 @@
+package vaultsnapshot.core.vault.http;
+
+import java.net.URI;
+import java.time.Duration;
+import vaultsnapshot.core.config.VaultSettings;
+
+/** The requests to Vault, each with its path and the capabilities that the token needs. */
+public enum VaultOperation {
+  HEALTH("health", "sys/health", "read"),
+  PRODUCT("product", "sys/health", "read"),
+  SEAL_STATUS("seal status", "sys/seal-status", "read"),
+  INITIALIZE("initialization", "sys/init", "update"),
+  LEADER("leader status", "sys/leader", "read"),
+  LOGIN("login", "auth", "update"),
+  CAPABILITIES("capabilities", "sys/capabilities-self", "update"),
+  SNAPSHOT("snapshot", "sys/storage/raft/snapshot", "read"),
+  LOOK_UP_WRAPPING("token check", "sys/wrapping/lookup", "update"),
+  LOOK_UP_TOKEN("token status", "auth/token/lookup-self", "read"),
+  RENEW("token renewal", "auth/token/renew-self", "update"),
+  REVOKE("token revocation", "auth/token/revoke-self", "update"),
+  RAFT_CONFIGURATION("raft configuration", "sys/storage/raft/configuration", "read"),
+  JOIN("raft join", "sys/storage/raft/join", "update"),
+  REMOVE_PEER("remove peer", "sys/storage/raft/remove-peer", "update"),
+  RESTORE("restore", "sys/storage/raft/snapshot", "update"),
+  FORCE_RESTORE("force restore", "sys/storage/raft/snapshot-force", "update"),
+  BOOTSTRAP("raft bootstrap", "sys/storage/raft/bootstrap", "update"),
+  READ_SECRET("reading data", "", "read"),
+  WRITE_SECRET("writing data", "", "update"),
+  DELETE("deleting", "", "delete"),
+  MARK("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
+  READ_MARK("checking for restored data", "cubbyhole/vault-snapshot", "read"),
+  WEB_PAGE("web page", "", "read"),
+  MOUNTS("secrets engines and login methods", "sys/internal/ui/mounts", "read"),
+  POLICIES("policies", "sys/policy", "read"),
+  NAMESPACES("namespaces", "sys/namespaces?list=true", "list"),
+  DEFAULT_SECRETS("secrets", "secret/metadata?list=true", "list"),
+  NODES("nodes", "sys/ha-status", "read"),
+  PLUGINS("plugins", "sys/plugins/catalog", "read"),
+  UNSEAL("unseal", "sys/unseal", "update");
+
+  private final String label;
+  private final String path;
+  private final String capabilities;
+
+  VaultOperation(String label, String path, String... capabilities) {
+    this.label = label;
+    this.path = path;
+    this.capabilities = String.join("\", \"", capabilities);
+  }
+
+  String path() {
+    return "/v1/" + path;
+  }
+
+  String method() {
+    if (this == DELETE) {
+      return "DELETE";
+    }
+    return capabilities.contains("update") ? "POST" : "GET";
+  }
+
+  /** Returns whether the request or its response contains a snapshot. */
+  boolean transfersSnapshot() {
+    return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
+  }
+
+  /** Returns the maximum wait for the response headers. */
+  Duration timeout(VaultSettings settings) {
+    return switch (this) {
+      // The search for the active node waits for each node.
+      case HEALTH, SEAL_STATUS, LEADER -> Duration.ofSeconds(10);
+      // A joining node waits for the leader's challenge before it responds.
+      case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);
+      default ->
+          transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().stall();
+    };
+  }
+
+  /** Returns the beginning of an error message: the address and the operation. */
+  public String at(URI address) {
+    return address + " (" + label + "): ";
+  }
+
+  /** Returns the policy that allows this operation. */
+  String policy() {
+    return "path \"" + path + "\" { capabilities = [\"" + capabilities + "\"] }";
+  }
+
+  /** Returns the exception for a response that lacks {@code data}. */
+  public VaultException missing(URI address, String data) {
+    return new VaultException(
+        "%sthe response has no %s. Check that the address and port are Vault's API"
+            .formatted(at(address), data));
+  }
+}

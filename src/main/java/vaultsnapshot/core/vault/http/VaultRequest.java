@@ -1,0 +1,80 @@
+package vaultsnapshot.core.vault.http;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.Secret;
+
+/**
+ * A request that can be sent to any address.
+ *
+ * @param path the path including {@code /v1}, percent-encoded
+ * @param secrets values in the body that no error message may contain
+ */
+public record VaultRequest(
+    VaultOperation operation,
+    String path,
+    Optional<Secret> token,
+    Optional<JsonObject> body,
+    List<Secret> secrets) {
+  private static final String REDACTED = "(redacted)";
+  private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
+
+  /** Returns a request without token and body. */
+  public static VaultRequest of(VaultOperation operation) {
+    return of(operation, operation.path());
+  }
+
+  public static VaultRequest of(VaultOperation operation, String path) {
+    return new VaultRequest(operation, path, Optional.empty(), Optional.empty(), List.of());
+  }
+
+  public VaultRequest withToken(Secret value) {
+    return new VaultRequest(operation, path, Optional.of(value), body, secrets);
+  }
+
+  public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
+    return new VaultRequest(operation, path, token, Optional.of(json), List.of(bodySecrets));
+  }
+
+  /**
+   * Removes the secrets of this request from {@code text}. Proxies can repeat the request in JSON,
+   * where some characters are escaped. Then no part of the text is safe.
+   */
+  String redact(String text) {
+    List<String> values =
+        Stream.concat(token.stream(), secrets.stream())
+            .map(Secret::value)
+            .filter(value -> !value.isEmpty())
+            .toList();
+    String redacted = text;
+    for (String value : values) {
+      redacted = redacted.replace(value, REDACTED);
+    }
+    String unescaped = withoutEscapes(redacted);
+    return values.stream()
+            .map(VaultRequest::withoutEscapes)
+            .anyMatch(value -> !value.isEmpty() && unescaped.contains(value))
+        ? REDACTED
+        : redacted;
+  }
+
+  /** Returns the same text for a value and its JSON form, even if it was escaped several times. */
+  private static String withoutEscapes(String text) {
+    String decoded =
+        UNICODE_ESCAPE
+            .matcher(text)
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    Character.toString(Integer.parseInt(escape.group(1), 16))));
+    return decoded.replaceAll("\\\\+[bfnrt]?|[\\s\\p{Cntrl}]", "");
+  }
+
+  @Override
+  public String toString() {
+    return operation + " " + path;
+  }
+}

@@ -1,0 +1,124 @@
+package vaultsnapshot.core.vault.http;
+
+import com.google.gson.JsonObject;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * A complete response. Its body can contain a token, so {@link #toString} omits it.
+ *
+ * @param address the node that answered, after redirects
+ * @param retryAfter the pause that the node requested; zero if it requested none
+ */
+public record VaultResponse(
+    VaultRequest request, URI address, int status, Duration retryAfter, String body) {
+  private static final int MAX_ERROR_LENGTH = 1_000;
+  private static final Set<Integer> TEMPORARY = Set.of(429, 500, 502, 503, 504);
+
+  /** Throws the error that the response reports, if any. */
+  public VaultResponse requireSuccess() throws VaultException {
+    if (status != 200 && status != 204) {
+      throw failure();
+    }
+    return this;
+  }
+
+  /** A load balancer can respond with its own error while the node is still working. */
+  public void requireAccepted() throws VaultException {
+    if (status >= 500 && !hasErrors()) {
+      throw VaultException.broken(failure().getMessage(), true, failure());
+    }
+    requireSuccess();
+  }
+
+  /** Returns an exception with Vault's message and a hint. */
+  public VaultException failure() {
+    return failure(VaultErrorHints.of(request.operation(), status, errors()));
+  }
+
+  public VaultException failure(String hint) {
+    String answer =
+        "%sanswered %s: %s".formatted(request.operation().at(address), status, errors());
+    String message = hint.isEmpty() ? answer : answer + ". " + hint;
+    return TEMPORARY.contains(status) && !VaultErrorHints.isNotRaft(errors())
+        ? VaultException.temporary(message, retryAfter)
+        : new VaultException(message);
+  }
+
+  /** Returns the exception for a response that lacks {@code data}. */
+  public VaultException lacks(String data) {
+    return request.operation().missing(address, data);
+  }
+
+  /** Returns the body if it is a JSON object. */
+  public Optional<JsonObject> json() {
+    return Json.object(body);
+  }
+
+  /**
+   * Returns the object {@code data} of a successful response.
+   *
+   * @throws VaultException if the response is an error, or doesn't contain it
+   */
+  public JsonObject requireData() throws VaultException {
+    requireSuccess();
+    return json()
+        .flatMap(json -> Json.object(json, "data"))
+        .orElseThrow(() -> lacks("readable JSON object 'data'"));
+  }
+
+  /**
+   * Returns whether Vault itself, not a load balancer, reports that the path has no data. For
+   * deleted versions of a secret, the response still has the version's metadata.
+   */
+  public boolean isNotFound() {
+    return status == 404
+        && json().filter(json -> json.has("errors") || json.has("data")).isPresent();
+  }
+
+  /** Returns whether the error comes from Vault itself, not from a load balancer. */
+  public boolean hasErrors() {
+    return json().filter(json -> json.has("errors")).isPresent();
+  }
+
+  /**
+   * Returns Vault's error messages in quotes and in one line, without the secrets of {@code
+   * request}.
+   */
+  private String errors() {
+    String errors =
+        Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
+            // Redact before and after inOneLine, because it can change a secret.
+            .map(error -> request.redact(inOneLine(request.redact(error))))
+            .filter(error -> !error.isEmpty())
+            .collect(Collectors.joining("; "));
+    if (errors.isEmpty()) {
+      return body.contains("HTTP request to an HTTPS server")
+          ? "'Client sent an HTTP request to an HTTPS server'"
+          : "no error message from Vault";
+    }
+    return "'%s'"
+        .formatted(
+            errors.length() > MAX_ERROR_LENGTH
+                ? errors.substring(0, MAX_ERROR_LENGTH) + "..."
+                : errors);
+  }
+
+  /** Vault writes lists in several lines. Control characters could manipulate a terminal. */
+  private static String inOneLine(String error) {
+    return error
+        .replaceFirst("^\\d+ errors? occurred:", "")
+        .replaceAll("\\*|[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ")
+        .replaceAll(" {2,}", ", ")
+        .replaceAll("^[, ]+|[, ]+$", "");
+  }
+
+  @Override
+  public String toString() {
+    return "response " + status + " from " + address;
+  }
+}

@@ -1,0 +1,169 @@
+package vaultsnapshot.core.vault.login;
+
+import com.google.gson.JsonObject;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+
+/**
+ * Logs in to Vault. Each call sends the login once, because five wrong passwords lock a user, and a
+ * secret_id may work only once.
+ */
+public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
+  /** Tokens of Vault and OpenBao, also with the ID of a namespace. */
+  private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
+
+  /**
+   * Logs in and returns the token. A {@link Login.Token} is only checked.
+   *
+   * @throws VaultException if Vault refused the login
+   */
+  public VaultToken token(URI address, Login login) throws VaultException, InterruptedException {
+    if (login instanceof Login.Token given) {
+      requireUnwrapped(address, given.token());
+      return VaultToken.given(given.token());
+    }
+    Attempt attempt = attempt(login);
+    VaultResponse response = sender.send(address, attempt.request());
+    if (response.status() != 200) {
+      boolean refused = response.status() < 500 && response.status() != 429;
+      throw refused
+          ? response.failure(
+              "Check %s. If the auth method has another path, set mount in the AWS secret"
+                  .formatted(attempt.check()))
+          : response.failure();
+    }
+    JsonObject auth =
+        response
+            .json()
+            .flatMap(json -> Json.object(json, "auth"))
+            .orElseThrow(() -> response.lacks("token"));
+    String token = Json.text(auth, "client_token").orElse("");
+    if (token.isEmpty()) {
+      throw new VaultException(
+          "%sVault requires a second factor (MFA). Turn MFA off for this role or user, or use another login method"
+              .formatted(VaultOperation.LOGIN.at(response.address())));
+    }
+    return new VaultToken(new Secret(token), kind(auth));
+  }
+
+  private static VaultToken.Kind kind(JsonObject auth) {
+    if (Json.text(auth, "token_type").orElse("").equals("batch")) {
+      return VaultToken.Kind.BATCH;
+    }
+    return Json.wholeNumber(auth, "num_uses").orElse(0L) == 0
+        ? VaultToken.Kind.SERVICE
+        : VaultToken.Kind.LIMITED;
+  }
+
+  /**
+   * Checks that the token doesn't wrap another one. This request doesn't use it up, but any other
+   * would.
+   *
+   * @throws VaultException if it is a wrapping token
+   */
+  private void requireUnwrapped(URI address, Secret token)
+      throws VaultException, InterruptedException {
+    JsonObject body = Json.of("token", token.value());
+    VaultRequest request = VaultRequest.of(VaultOperation.LOOK_UP_WRAPPING).withBody(body, token);
+    if (sender.send(address, request).status() == 200) {
+      throw new VaultException(
+          "The token is a wrapping token, which works only once. Run 'vault unwrap' with it, and store the token that this prints");
+    }
+  }
+
+  /**
+   * A login method's request.
+   *
+   * @param check what to check if Vault refuses it
+   */
+  private record Attempt(VaultRequest request, String check) {}
+
+  private Attempt attempt(Login login) throws VaultException {
+    return switch (login) {
+      case Login.Token _ ->
+          throw new IllegalArgumentException("A token from the secret needs no login");
+      case Login.AppRole(String mount, String roleId, Optional<Secret> secretId) ->
+          new Attempt(
+              request(mount, "")
+                  .withBody(
+                      Json.of("role_id", roleId, "secret_id", secretId.map(Secret::value)),
+                      secretId.stream().toArray(Secret[]::new)),
+              secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
+                  ? "secret_id in the AWS secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
+                  : "role_id and secret_id in the AWS secret. The secret_id can be used up, expired, or bound to other IP addresses");
+      case Login.Userpass(String mount, String user, Secret password) ->
+          password(mount, user, password);
+      case Login.Ldap(String mount, String user, Secret password) ->
+          password(mount, user, password);
+      case Login.Cert cert ->
+          new Attempt(
+              request(cert.mount(), "").withBody(Json.of("name", cert.role())),
+              "that the auth method trusts client_cert, and that no load balancer ends TLS before Vault");
+      case Login.Jwt(String mount, Optional<String> role, Secret jwt) ->
+          new Attempt(
+              request(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
+              "the token's expiry, audience and subject against the role");
+      case Login.Aws aws -> {
+        JsonObject body = awsSigner.apply(aws);
+        yield new Attempt(
+            request(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
+            "that the role's bound_iam_principal_arn contains the function's role, and server_id in the AWS secret. "
+                + checkRegion(aws));
+      }
+    };
+  }
+
+  private static String checkRegion(Login.Aws aws) {
+    return aws.stsRegion()
+        .map(region ->
+            "Vault must use the STS endpoint of sts_region: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+                .formatted(
+                    encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
+        .orElse("In the Regions of China and GovCloud, sts_region is required");
+  }
+
+  private Attempt password(String mount, String user, Secret password) throws VaultException {
+    return new Attempt(
+        request(mount, user).withBody(Json.of("password", password.value()), password),
+        "username and password in the AWS secret. After five wrong passwords Vault locks the user for some time");
+  }
+
+  private VaultRequest request(String mount, String user) throws VaultException {
+    for (String part : (mount + "/" + user).split("/", -1)) {
+      if (List.of(".", "..").contains(part)) {
+        throw new VaultException(
+            "In the AWS secret, the mount or user name contains '" + part + "'. Correct it");
+      }
+    }
+    String path =
+        "/v1/auth/%s/login%s"
+            .formatted(encodePath(mount), user.isEmpty() ? "" : "/" + encodeSegment(user));
+    return VaultRequest.of(VaultOperation.LOGIN, path);
+  }
+
+  private static String encodePath(String mount) {
+    return Arrays.stream(mount.split("/", -1))
+        .filter(part -> !part.isEmpty())
+        .map(LoginApi::encodeSegment)
+        .collect(Collectors.joining("/"));
+  }
+
+  private static String encodeSegment(String segment) {
+    return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+}

@@ -1,5 +1,0 @@
-/** Failures that a user can fix. Their messages say what failed, why, and what to do. */
-@NullMarked
-package vaultsnapshot.errors;
-
-import org.jspecify.annotations.NullMarked;

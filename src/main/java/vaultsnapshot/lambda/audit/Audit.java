@@ -1,0 +1,201 @@
+package vaultsnapshot.lambda.audit;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import vaultsnapshot.core.backup.Backup;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SharedFolder;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.Loss;
+import vaultsnapshot.lambda.audit.ReadBack.Candidate;
+import vaultsnapshot.lambda.check.BucketCheck;
+import vaultsnapshot.lambda.check.SetupReport;
+
+/**
+ * Checks that all snapshots exist that should, that they are good, and that the bucket protects
+ * them. It changes nothing, but stores a record for the next audit.
+ */
+public final class Audit {
+  /** S3 can take two extra days to apply a lifecycle rule of one day. */
+  private static final Duration MAX_UPLOAD_AGE = Duration.ofDays(3);
+
+  /** The time to store the record after the last snapshot was read. */
+  private static final Duration RESERVE = Duration.ofSeconds(10);
+
+  private final Log log;
+  private final InstantSource clock;
+  private final SnapshotCatalog catalog;
+  private final StorageSettings settings;
+
+  private final ProblemList problems;
+  private Optional<AuditRecord> previous = Optional.empty();
+
+  /** Creates an audit, to be run once. It ends by the catalog's deadline. */
+  public Audit(SnapshotCatalog catalog, Log log, InstantSource clock) {
+    this.catalog = catalog;
+    this.log = log;
+    this.clock = clock;
+    this.settings = catalog.bucket().settings();
+    this.problems = new ProblemList(log);
+  }
+
+  /**
+   * Returns the age of the newest scheduled snapshot. Manual ones don't show that backups run.
+   *
+   * @throws IOException if the bucket couldn't be listed
+   */
+  public SnapshotAge age() throws IOException, InterruptedException {
+    Optional<SnapshotName> newest =
+        catalog.listFolder().scheduled().stream().map(ListedSnapshot::name).findFirst();
+    return new SnapshotAge(
+        settings.cluster(),
+        newest.isPresent()
+            ? Optional.of(new SnapshotAge.Newest(newest.get().key(), catalog.takenAt(newest.get())))
+            : Optional.empty(),
+        now());
+  }
+
+  /**
+   * Runs all checks. Reads some snapshots back and verifies them, as long as there is time.
+   *
+   * @throws IOException if the bucket couldn't be listed
+   */
+  public AuditReport run() throws IOException, InterruptedException {
+    SnapshotListing folder = catalog.listFolder();
+    AuditRecords records = new AuditRecords(catalog, folder.auditRecords());
+    problems.check(catalog.keyPrefix() + "audit/", () -> previous = records.readNewest());
+    previous.ifPresent(record -> problems.markAsKnown(record.problems()));
+    checkObjects(folder);
+    checkBucket();
+
+    RetentionCheck retention =
+        new RetentionCheck(
+            catalog, folder, settings.retentionDays().orElseThrow(), previous, now(), problems);
+    List<Loss> losses = new ArrayList<>();
+    problems.check(
+        catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(records.wereDeleted())));
+    retention.checkNewest();
+    Map<String, String> tags = retention.checkDue();
+    ReadBack readBack =
+        new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
+    List<AuditedSnapshot> audited = readBack.run(candidates(folder.snapshots(), previous));
+    audited.forEach(this::reportDefect);
+    AuditRecord record =
+        new AuditRecord(
+            now(),
+            audited.stream().map(each -> each.withTag(tags)).toList(),
+            losses,
+            problems.ids());
+    problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
+    return new AuditReport(
+        settings.cluster(),
+        folder.snapshots().size(),
+        problems.all(),
+        problems.newCount(),
+        readBack.keys(),
+        readBack.postponed());
+  }
+
+  private void checkObjects(SnapshotListing folder) throws InterruptedException {
+    List<ListedSnapshot> snapshots = folder.snapshots();
+    if (snapshots.isEmpty()) {
+      problems.add(
+          catalog.keyPrefix(),
+          "The bucket contains no snapshot of this cluster. Invoke the snapshot function with {\"detail\":{\"action\":\"check\"}} and follow its answer.");
+    }
+    snapshots.forEach(this::checkReceipt);
+    for (ListedSnapshot listed : folder.misdated()) {
+      problems.add(
+          listed.name().key(),
+          "The name has a later time than %s, when the object was stored. So commands and alarms ignore this snapshot, and it never expires. Check the clock of the computer that stored it, and delete it."
+              .formatted(listed.storedAt()));
+    }
+    snapshots.stream()
+        .filter(ListedSnapshot::isArchived)
+        .map(ListedSnapshot::storageClass)
+        .distinct()
+        .forEach(storageClass ->
+            problems.add(
+                catalog.keyPrefix(),
+                "Some snapshots are in the storage class %s. A restore must wait hours for them, and the audit can't verify them. Remove the lifecycle rule that moves them."
+                    .formatted(storageClass)));
+    Consumer<String> report = problem -> problems.add(catalog.keyPrefix(), problem);
+    problems.check(
+        catalog.keyPrefix(), () -> new SharedFolder(catalog).findProblem().ifPresent(report));
+    problems.check("incomplete uploads", this::checkUploads);
+  }
+
+  private void checkReceipt(ListedSnapshot listed) {
+    SnapshotName name = listed.name();
+    if (!listed.hasReceipt() && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())) {
+      problems.add(
+          name.key(),
+          "The snapshot has no receipt, because its run was interrupted. To write the receipt, invoke the snapshot function with {\"time\":\"%s\"%s}"
+              .formatted(
+                  name.scheduledAt(),
+                  name.label().map(",\"detail\":{\"label\":\"%s\"}"::formatted).orElse("")));
+    }
+  }
+
+  private void checkUploads() throws IOException, InterruptedException {
+    for (MultipartUpload upload : catalog.bucket().unfinishedUploads()) {
+      if (Duration.between(upload.initiated(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
+        problems.add(
+            upload.key(),
+            "An upload that began at %s was never completed, and you pay for its parts. Add the lifecycle rule AbortIncompleteMultipartUpload to the bucket, or run: aws s3api abort-multipart-upload --bucket %s --key %s --upload-id %s"
+                .formatted(
+                    upload.initiated(),
+                    settings.bucket(),
+                    Printable.shellWord(upload.key()),
+                    Printable.shellWord(upload.uploadId())));
+      }
+    }
+  }
+
+  private void checkBucket() throws InterruptedException {
+    new BucketCheck(catalog.bucket())
+        .checks().stream()
+            .filter(check -> check.result() != SetupReport.Result.PASSED)
+            .forEach(check -> problems.add(check.name(), check.finding()));
+  }
+
+  /** Adds what the last audit knew about each snapshot. */
+  static List<Candidate> candidates(
+      List<ListedSnapshot> snapshots, Optional<AuditRecord> previous) {
+    Map<String, AuditedSnapshot> known = new HashMap<>();
+    previous.ifPresent(
+        record -> record.snapshots().forEach(snapshot -> known.put(snapshot.key(), snapshot)));
+    return snapshots.stream()
+        .map(listed ->
+            new Candidate(
+                listed,
+                AuditedSnapshot.of(listed, Optional.ofNullable(known.get(listed.name().key())))))
+        .toList();
+  }
+
+  /** A defect stays reported until the snapshot is gone, or another reading finds it good. */
+  private void reportDefect(AuditedSnapshot snapshot) {
+    boolean ofAll = snapshot.defect().equals(Optional.of(ReadBack.TOO_SLOW));
+    String subject = ofAll ? catalog.keyPrefix() : snapshot.key();
+    snapshot.defect().ifPresent(defect -> problems.add(subject, defect));
+  }
+
+  private Instant now() {
+    return clock.instant();
+  }
+}

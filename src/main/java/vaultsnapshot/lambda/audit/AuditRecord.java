@@ -1,0 +1,100 @@
+package vaultsnapshot.lambda.audit;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.Retention;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * What an audit leaves for the next one. It is stored as JSON, because a listing shows what exists,
+ * but not what should exist.
+ *
+ * @param snapshots all snapshots that existed
+ * @param losses deletions that can still be undone
+ * @param problems the reported problems
+ */
+record AuditRecord(
+    Instant finishedAt, List<AuditedSnapshot> snapshots, List<Loss> losses, List<String> problems) {
+
+  /**
+   * A snapshot that an audit has seen.
+   *
+   * @param storedAt changes if something replaces the object
+   * @param verifiedAt when an audit last read it; absent if none has
+   * @param tag its retention tag, or the one that it was about to get; absent if its days weren't
+   *     over
+   * @param defect what the last reading found; absent if the snapshot was good
+   */
+  record AuditedSnapshot(
+      String key,
+      Instant storedAt,
+      Optional<Instant> verifiedAt,
+      Optional<String> tag,
+      Optional<String> defect) {
+
+    /**
+     * Returns what is known about a snapshot.
+     *
+     * @param before what the last audit knew. If something replaced the object since, it must be
+     *     read soon, so it counts as never verified
+     */
+    static AuditedSnapshot of(ListedSnapshot listed, Optional<AuditedSnapshot> before) {
+      return before
+          .filter(known -> known.storedAt().equals(listed.storedAt()))
+          .orElseGet(() ->
+              new AuditedSnapshot(
+                  listed.name().key(),
+                  listed.storedAt(),
+                  before.map(_ -> Instant.EPOCH),
+                  Optional.empty(),
+                  Optional.empty()));
+    }
+
+    /** Returns a snapshot that only its receipt still shows. */
+    static AuditedSnapshot ofReceipt(SnapshotName name) {
+      return new AuditedSnapshot(
+          name.key(), name.scheduledAt(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Returns what {@link Retention} needs of the listing. */
+    ListedSnapshot listed(SnapshotName name) {
+      return new ListedSnapshot(name, storedAt, 0, "", true);
+    }
+
+    AuditedSnapshot withTag(Map<String, String> tags) {
+      return new AuditedSnapshot(
+          key, storedAt, verifiedAt, Optional.ofNullable(tags.get(key)).or(() -> tag), defect);
+    }
+  }
+
+  /**
+   * Snapshots that were deleted too early.
+   *
+   * @param keys empty if the audit's records were deleted too, so that it is unknown what is
+   *     missing
+   */
+  record Loss(Instant noticedAt, List<String> keys) {}
+
+  String toJson() {
+    JsonObject json = RecordJson.tree(this);
+    // Earlier versions can't read a record without this field.
+    json.add("retentionDays", new JsonObject());
+    return json.toString();
+  }
+
+  static AuditRecord fromJson(String key, String text) throws InvalidInputException {
+    try {
+      return RecordJson.read(Json.object(text).orElseThrow(), AuditRecord.class);
+    } catch (RuntimeException unreadable) { // Each type has its own exception.
+      throw new InvalidInputException(
+          key, "the audit's record is damaged: " + unreadable.getMessage());
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package vaultsnapshot.lambda.audit;
+
+import java.util.List;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * The result of an audit.
+ *
+ * @param cluster the name from {@code CLUSTER_NAME}
+ * @param snapshots how many snapshots are stored
+ * @param newProblems how many of the problems the last audit didn't report
+ * @param readBack keys of the snapshots that were read back
+ * @param notReadBack how many snapshots the audit had no time to read back
+ */
+public record AuditReport(
+    String cluster,
+    int snapshots,
+    List<Problem> problems,
+    int newProblems,
+    List<String> readBack,
+    int notReadBack) {
+
+  /**
+   * A problem to fix.
+   *
+   * @param subject the key or the setting that has the problem
+   * @param message what is wrong and how to fix it
+   */
+  public record Problem(String subject, String message) {}
+
+  /** Returns whether the audit found no problem. */
+  public boolean passed() {
+    return problems.isEmpty();
+  }
+
+  /** Returns the report as indented JSON. */
+  public String toJson() {
+    return RecordJson.printResult("audited", passed(), this);
+  }
+}

@@ -1,0 +1,70 @@
+package vaultsnapshot.lambda.audit;
+
+import static vaultsnapshot.core.telemetry.LogField.field;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.lambda.audit.AuditReport.Problem;
+
+/** Collects and logs the problems of an audit, and knows which ones the last audit reported too. */
+final class ProblemList {
+  private final Log log;
+  private final Set<String> known = new HashSet<>();
+  private final Map<String, Problem> problems = new LinkedHashMap<>();
+
+  ProblemList(Log log) {
+    this.log = log;
+  }
+
+  /** Tells which {@link #ids} the last audit reported. */
+  void markAsKnown(List<String> ids) {
+    known.addAll(ids);
+  }
+
+  /**
+   * Adds a problem.
+   *
+   * @param message must stay the same as long as the problem does
+   */
+  void add(String subject, String message) {
+    // S3's messages contain the id of the request, which is always another one.
+    String id = subject + ": " + message.replaceAll("request id [^);, ]*", "");
+    if (problems.put(id, new Problem(subject, message)) == null) {
+      log.warn(
+          "Audit found a problem",
+          field("subject", subject),
+          field("problem", message),
+          field("new", !known.contains(id)));
+    }
+  }
+
+  /** Runs one check. If the check itself fails, reports that, and the audit continues. */
+  void check(String subject, Step check) throws InterruptedException {
+    try {
+      check.run();
+    } catch (IOException | RuntimeException failure) {
+      log.ifBug("Check of " + subject + " failed unexpectedly", failure);
+      add(subject, "The audit couldn't check this: " + Failures.message(failure));
+    }
+  }
+
+  List<Problem> all() {
+    return List.copyOf(problems.values());
+  }
+
+  /** Returns texts that identify the problems. */
+  List<String> ids() {
+    return List.copyOf(problems.keySet());
+  }
+
+  int newCount() {
+    return (int) problems.keySet().stream().filter(id -> !known.contains(id)).count();
+  }
+}

@@ -1,0 +1,152 @@
+package vaultsnapshot.lambda.audit;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+
+/**
+ * Reads stored snapshots and verifies them, beginning with the one that wasn't read for the longest
+ * time. So if an audit runs out of time, the next one continues.
+ */
+final class ReadBack {
+  /** The defect of a snapshot that can't be read in the time of a whole audit. */
+  static final String TOO_SLOW =
+      "The audit can't verify snapshots of this size, because its 15 minutes aren't enough to read one. Verify them on another machine: vault-snapshot verify";
+
+  private static final Duration INTERVAL = Duration.ofDays(30);
+
+  /** With the default settings, an audit a day reads all snapshots of this age within a week. */
+  private static final int MAX_COUNT = 3;
+
+  private final Log log;
+  private final InstantSource clock;
+  private final SnapshotCatalog catalog;
+  private final StoredSnapshotCheck reader;
+  private final List<String> keys = new ArrayList<>();
+  private double slowestMillisPerByte;
+  private int postponed;
+
+  /** A snapshot in the bucket, and what earlier audits found out about it. */
+  record Candidate(ListedSnapshot listed, AuditedSnapshot audited) {
+    private Instant lastReading() {
+      return audited.verifiedAt().orElse(audited.storedAt());
+    }
+
+    private boolean isDue(Instant now) {
+      return audited.defect().isPresent() || !lastReading().plus(INTERVAL).isAfter(now);
+    }
+  }
+
+  /**
+   * @param catalog its deadline says when to stop reading
+   */
+  ReadBack(SnapshotCatalog catalog, Log log, InstantSource clock) {
+    this.log = log;
+    this.clock = clock;
+    this.catalog = catalog;
+    this.reader = new StoredSnapshotCheck(catalog, bytes -> {});
+  }
+
+  /** Returns the keys of the snapshots that were read. */
+  List<String> keys() {
+    return keys;
+  }
+
+  /** Returns how many snapshots were left to the next audit, because the time was over. */
+  int postponed() {
+    return postponed;
+  }
+
+  /**
+   * Reads the snapshots that are due, and the newest one.
+   *
+   * @param snapshots all snapshots, newest first
+   * @return what is known about each snapshot now
+   */
+  List<AuditedSnapshot> run(List<Candidate> snapshots) throws InterruptedException {
+    Instant now = clock.instant();
+    List<Candidate> readable =
+        snapshots.stream().filter(candidate -> !candidate.listed().isArchived()).toList();
+    Stream<Candidate> due =
+        readable.stream()
+            .filter(candidate -> candidate.isDue(now))
+            .sorted(Comparator.comparing(Candidate::lastReading))
+            .limit(MAX_COUNT);
+    Map<Candidate, AuditedSnapshot> results = new HashMap<>();
+    for (Candidate candidate : Stream.concat(due, readable.stream().limit(1)).distinct().toList()) {
+      Optional<AuditedSnapshot> result = hasTimeFor(candidate) ? read(candidate) : Optional.empty();
+      result.ifPresentOrElse(found -> results.put(candidate, found), () -> postponed++);
+    }
+    return snapshots.stream()
+        .map(candidate -> results.getOrDefault(candidate, candidate.audited()))
+        .toList();
+  }
+
+  private boolean hasTimeFor(Candidate candidate) {
+    long expectedMillis = (long) (2 * slowestMillisPerByte * candidate.listed().sizeBytes());
+    return clock.instant().plusMillis(expectedMillis).isBefore(catalog.bucket().deadline());
+  }
+
+  /** Returns nothing if the time wasn't enough, but may be enough in the next audit. */
+  private Optional<AuditedSnapshot> read(Candidate candidate) throws InterruptedException {
+    Instant start = clock.instant();
+    Optional<String> defect;
+    try {
+      defect = findDefect(candidate.listed().name());
+    } catch (IOException | RuntimeException failure) {
+      if (clock.instant().isBefore(catalog.bucket().deadline())) {
+        log.ifBug("Reading a snapshot failed unexpectedly", failure);
+        defect = Optional.of("The audit couldn't read the snapshot: " + Failures.message(failure));
+      } else if (keys.isEmpty()) {
+        defect = Optional.of(TOO_SLOW);
+      } else {
+        return Optional.empty();
+      }
+    }
+    keys.add(candidate.listed().name().key());
+    double millis = (double) Duration.between(start, clock.instant()).toMillis();
+    long bytes = Math.max(1, candidate.listed().sizeBytes());
+    slowestMillisPerByte = Math.max(slowestMillisPerByte, millis / bytes);
+    AuditedSnapshot before = candidate.audited();
+    return Optional.of(
+        new AuditedSnapshot(
+            before.key(), before.storedAt(), Optional.of(clock.instant()), before.tag(), defect));
+  }
+
+  private Optional<String> findDefect(SnapshotName name) throws IOException, InterruptedException {
+    Optional<BucketObject> version = catalog.find(name);
+    if (version.isEmpty()) {
+      // The snapshot expired during the audit.
+      return Optional.empty();
+    }
+    List<String> defects =
+        reader.check(name, version.get()).problems().stream()
+            .filter(problem -> !problem.equals(StoredSnapshotCheck.MISSING_RECEIPT))
+            .toList();
+    if (!defects.isEmpty()) {
+      return Optional.of(
+          "The snapshot is damaged or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
+              .formatted(String.join("; ", defects), version.get().bucket(), name.key()));
+    }
+    return version.get().replicationStatus().equals(Optional.of("FAILED"))
+        ? Optional.of(
+            "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/configuration.md).")
+        : Optional.empty();
+  }
+}

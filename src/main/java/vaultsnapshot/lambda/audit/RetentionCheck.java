@@ -1,0 +1,193 @@
+package vaultsnapshot.lambda.audit;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.catalog.DueSnapshots;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.Retention;
+import vaultsnapshot.core.catalog.Retention.Stay;
+import vaultsnapshot.core.catalog.RetentionTag;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.Tier;
+import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.Loss;
+
+/**
+ * Checks that each snapshot stays as long as it should, and no longer.
+ *
+ * @param days today's settings. Backups keep snapshots at least so long
+ * @param previous what the last audit found
+ */
+record RetentionCheck(
+    SnapshotCatalog catalog,
+    SnapshotListing folder,
+    RetentionDays days,
+    Optional<AuditRecord> previous,
+    Instant now,
+    ProblemList problems) {
+  /** S3 keeps deleted snapshots for seven days. Afterwards, they are lost. */
+  private static final Duration REPORTED = Duration.ofDays(7);
+
+  /** Each needs up to four requests. */
+  private static final int MAX_DUE = 100;
+
+  private static final int MAX_NAMED = 5;
+
+  private static final String BRING_BACK =
+      " S3 keeps deleted snapshots for at least seven days. To bring them back, follow docs/operations.md. After seven days, this problem is no longer reported.";
+
+  /**
+   * Reports deleted snapshots.
+   *
+   * @param recordsDeleted whether the records of earlier audits are missing too
+   * @return the deletions that the next audit must report too
+   */
+  List<Loss> checkLosses(boolean recordsDeleted) {
+    Set<String> existing =
+        Stream.concat(folder.snapshots().stream(), folder.misdated().stream())
+            .map(listed -> listed.name().key())
+            .collect(Collectors.toSet());
+    List<Loss> losses = new ArrayList<>();
+    previous.stream()
+        .flatMap(record -> record.losses().stream())
+        .filter(loss -> loss.noticedAt().plus(REPORTED).isAfter(now))
+        .filter(loss -> loss.keys().isEmpty() || !existing.containsAll(loss.keys()))
+        .forEach(losses::add);
+    List<String> deleted = findDeleted(existing);
+    losses.forEach(loss -> deleted.removeAll(loss.keys()));
+    if (!deleted.isEmpty()) {
+      losses.add(new Loss(now, deleted));
+    }
+    if (recordsDeleted) {
+      losses.add(new Loss(now, List.of()));
+    }
+    losses.forEach(loss -> problems.add(catalog.keyPrefix(), describe(loss)));
+    return losses;
+  }
+
+  private static String describe(Loss loss) {
+    List<String> keys = loss.keys();
+    if (keys.isEmpty()) {
+      return "Something deleted the whole folder before %s, also the records that say which snapshots existed.%s"
+          .formatted(loss.noticedAt(), BRING_BACK);
+    }
+    return "Something deleted snapshots before their time: %s%s%s"
+        .formatted(
+            String.join(", ", keys.subList(0, Math.min(MAX_NAMED, keys.size()))),
+            keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more." : ".",
+            BRING_BACK);
+  }
+
+  /** Finds missing snapshots whose days aren't over. */
+  private List<String> findDeleted(Set<String> existing) {
+    Map<SnapshotName, AuditedSnapshot> missing = new HashMap<>();
+    for (SnapshotName name : folder.withoutSnapshot()) {
+      // The last audit's record contains all older ones.
+      if (previous.isEmpty()
+          || name.scheduledAt().plus(EventReader.MAX_DELAY).isAfter(previous.get().finishedAt())) {
+        missing.put(name, AuditedSnapshot.ofReceipt(name));
+      }
+    }
+    previous.stream()
+        .flatMap(record -> record.snapshots().stream())
+        .filter(each -> !existing.contains(each.key()))
+        .forEach(each -> catalog.name(each.key()).ifPresent(name -> missing.put(name, each)));
+    List<ListedSnapshot> all = new ArrayList<>(folder.snapshots());
+    missing.forEach((name, each) -> all.add(each.listed(name)));
+    List<String> deleted = new ArrayList<>();
+    for (Stay stay : Retention.of(all, days)) {
+      AuditedSnapshot snapshot = missing.get(stay.name());
+      if (snapshot != null && !mayHaveExpired(stay, snapshot.tag())) {
+        deleted.add(snapshot.key());
+      }
+    }
+    return deleted;
+  }
+
+  private boolean mayHaveExpired(Stay stay, Optional<String> tag) {
+    Instant end =
+        tag.map(value -> RetentionTag.end(value, stay.snapshot().storedAt(), days))
+            .orElse(stay.end());
+    return stay.expiresWith(tag) || !end.isAfter(nextAudit());
+  }
+
+  /** Reports tags that let one of the newest snapshots expire. */
+  void checkNewest() throws InterruptedException {
+    for (SnapshotName name : newest(folder)) {
+      problems.check(
+          name.key(),
+          () -> {
+            Optional<String> tag = catalog.retention(name).filter(Tier::isTag);
+            // Lists again, because a backup may have superseded the snapshot during the audit.
+            if (tag.isPresent() && newest(catalog.listFolder()).contains(name)) {
+              problems.add(
+                  name.key(),
+                  "The snapshot is one of the newest, but its tag %s=%s lets it expire. Find out who added the tag (PutObjectTagging in CloudTrail, if your trail logs S3 data events), and remove it: aws s3api delete-object-tagging --bucket %s --key %s"
+                      .formatted(
+                          Tier.TAG, tag.get(), catalog.bucket().settings().bucket(), name.key()));
+            }
+          });
+    }
+  }
+
+  private List<SnapshotName> newest(SnapshotListing listing) {
+    return Retention.of(listing.snapshots(), days).stream()
+        .filter(stay -> stay.tier().isEmpty())
+        .map(Stay::name)
+        .toList();
+  }
+
+  /**
+   * Finds out which snapshots may expire before the next audit. Reports those that should have
+   * expired, but never will.
+   *
+   * @return their tags by key
+   */
+  Map<String, String> checkDue() throws InterruptedException {
+    DueSnapshots due = new DueSnapshots(catalog, folder, days);
+    Map<String, String> tags = new HashMap<>();
+    for (Stay each : due.at(nextAudit())) {
+      String key = each.name().key();
+      tags.put(key, each.expiryTag());
+      if (tags.size() <= MAX_DUE) {
+        problems.check(key, () -> tags.put(key, checkTag(due, each)));
+      }
+    }
+    return tags;
+  }
+
+  /** Returns the tag that a snapshot can have at the next audit. */
+  private String checkTag(DueSnapshots due, Stay stay) throws IOException, InterruptedException {
+    Optional<String> tag = catalog.retention(stay.name());
+    if (stay.expiresWith(tag)) {
+      return stay.expiryTag();
+    }
+    Instant end = due.end(stay, tag);
+    // Backups need some days after a pause or a change of the settings.
+    Instant limit = folder.newestTimeUpTo(folder.newestTime().minus(DueSnapshots.MAX_DELAY));
+    if (end.isBefore(limit)
+        && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
+      problems.add(
+          stay.name().key(),
+          "The snapshot should have expired, but has no tag 'retention'. The next backups add it. If they don't, the snapshot function's log says why.");
+    }
+    return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
+  }
+
+  private Instant nextAudit() {
+    return now.plus(Duration.ofDays(1));
+  }
+}

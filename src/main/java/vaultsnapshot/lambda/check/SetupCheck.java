@@ -1,0 +1,311 @@
+package vaultsnapshot.lambda.check;
+
+import static vaultsnapshot.lambda.check.SetupReport.Result.FAILED;
+import static vaultsnapshot.lambda.check.SetupReport.Result.NOT_TRIED;
+import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
+import static vaultsnapshot.lambda.check.SetupReport.Result.WARNING;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import vaultsnapshot.core.backup.Run;
+import vaultsnapshot.core.backup.RunDependencies;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SharedFolder;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.config.StagingMode;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.core.vault.login.VaultToken;
+
+/** Checks everything that a backup needs, and says what to change. Leaves nothing in the bucket. */
+public final class SetupCheck {
+  /** Short, because you wait for the result. */
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(45);
+
+  private static final String SNAPSHOT_PATH = "sys/storage/raft/snapshot";
+
+  private static final String SNAPSHOT_POLICY =
+      "path \"" + SNAPSHOT_PATH + "\" { capabilities = [\"read\"] }";
+
+  private static final String LIMITED_LOGIN =
+      "The login's tokens work for only a few requests, but a backup may need several. Set token_num_uses=0 in the login's role or user.";
+
+  private final RunDependencies dependencies;
+  private final List<SetupReport.Check> checks = new ArrayList<>();
+
+  /** Creates a check that can run once. */
+  public SetupCheck(RunDependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Checks the secret, Vault, the bucket and the temporary directory. */
+  public SetupReport run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
+      throws InterruptedException {
+    add("settings", PASSED, "The event and the environment variables are valid.");
+    checkCluster(startRun(request, deadline, cleanUpDeadline));
+    // The bucket has its own time limit, so that a cluster that doesn't answer can't use it up.
+    Run run = startRun(request, deadline, cleanUpDeadline);
+    Optional<List<ListedSnapshot>> listing =
+        check("bucket: list", run.catalog()::list, _ -> "s3:ListBucket is granted.");
+    Optional<ListedSnapshot> newest = listing.flatMap(snapshots -> snapshots.stream().findFirst());
+    // S3 answers a lookup with 404 if the object or the bucket is missing. Listing shows which.
+    if (listing.isPresent()) {
+      checkBucket(run.catalog(), newest);
+    }
+    markUntried("bucket: look up", "bucket: folder", "bucket: write", "bucket: tags");
+    if (dependencies.settings().staging() == StagingMode.TMP) {
+      check("/tmp", () -> requireFreeSpace(newest), usable -> usable + " bytes are free.");
+    }
+    return new SetupReport(run.name().cluster(), checks);
+  }
+
+  private Run startRun(BackupRequest request, Instant deadline, Instant cleanUpDeadline) {
+    Instant limit = dependencies.clock().instant().plus(TIME_LIMIT);
+    return new Run(
+        dependencies, request, limit.isBefore(deadline) ? limit : deadline, cleanUpDeadline);
+  }
+
+  private void checkCluster(Run run) throws InterruptedException {
+    Optional<ClusterSecret> secret =
+        check(
+            "secret",
+            () -> dependencies.secrets().read(run.deadline()),
+            found ->
+                "The AWS secret is valid. Its login method is " + found.login().method() + ".");
+    if (secret.isPresent()) {
+      try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
+        checkVault(run, vault, secret.get());
+      }
+    }
+    markUntried("active node", "login", "snapshot capability", "revocation");
+  }
+
+  private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
+      throws InterruptedException {
+    Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
+    if (node.isEmpty()) {
+
+      return;
+    }
+    Optional<VaultSession> session =
+        check(
+            "login",
+            () -> vault.login(node.get(), secret.login()),
+            open -> describe(open.token().kind()));
+    if (session.isEmpty() || isLimited(session.get())) {
+
+      return;
+    }
+    if (session.get().token().kind() == VaultToken.Kind.LIMITED) {
+      add("token", WARNING, LIMITED_LOGIN);
+      markUntried("snapshot capability");
+    } else {
+      check(
+          "snapshot capability",
+          () -> requireSnapshotCapability(session.get()),
+          found -> "The token has the capabilities " + found + " for " + SNAPSHOT_PATH + ".");
+    }
+    checkRevocation(session.get().until(run.revocationDeadline()).end());
+  }
+
+  /** Warns if a token from the secret will stop working. Returns whether its uses are limited. */
+  private boolean isLimited(VaultSession session) throws InterruptedException {
+    if (session.token().kind() != VaultToken.Kind.GIVEN) {
+      return false;
+    }
+    try {
+      TokenStatus status = session.tokenStatus();
+      status.problem().ifPresent(problem -> add("token", WARNING, problem));
+      return status.isLimited();
+    } catch (VaultException refused) {
+      // The next check shows whether the token is invalid, or only lacks this permission.
+      return false;
+    }
+  }
+
+  private void checkRevocation(RevocationResult revocation) {
+    switch (revocation) {
+      case RevocationResult.Revoked revoked -> add("revocation", PASSED, "The token was revoked.");
+      case RevocationResult.NotNeeded notNeeded -> add("revocation", PASSED, notNeeded.reason());
+      case RevocationResult.NotRenewed notRenewed ->
+          add(
+              "revocation",
+              WARNING,
+              "The token in the AWS secret couldn't be renewed, so backups stop when it expires. "
+                  + notRenewed.reason());
+      case RevocationResult.Failed failed -> add("revocation", FAILED, failed.reason());
+    }
+  }
+
+  private void checkBucket(SnapshotCatalog catalog, Optional<ListedSnapshot> newest)
+      throws InterruptedException {
+    Task<?> lookUp = () -> catalog.find(catalog.testName());
+    if (check("bucket: look up", lookUp, _ -> "s3:GetObject is granted.").isPresent()) {
+      check("bucket: folder", () -> requireOwnFolder(catalog), finding -> finding);
+    }
+    markUntried("bucket: folder");
+    check(
+            "bucket: write",
+            catalog::testUpload,
+            _ ->
+                "A test upload worked and left nothing in the bucket. Permissions, KMS key and bucket policy are correct.")
+        .ifPresent(this::checkEncryption);
+    checkOverwriting(catalog.bucket(), newest);
+    check("bucket: tags", () -> readTags(catalog, newest), finding -> finding);
+    checks.addAll(new BucketCheck(catalog.bucket()).checks());
+  }
+
+  /**
+   * Sends the newest receipt again, unchanged, because the function couldn't delete a test object.
+   */
+  private void checkOverwriting(Bucket bucket, Optional<ListedSnapshot> newest)
+      throws InterruptedException {
+    String name = "bucket: overwriting";
+    try {
+      Optional<String> key = newest.map(listed -> listed.name().receiptKey());
+      Optional<String> receipt = key.isPresent() ? bucket.text(key.get()) : Optional.empty();
+      if (receipt.isEmpty()) {
+        add(
+            name,
+            PASSED,
+            "Not checked yet. If your store isn't Amazon S3, check again after a backup.");
+        return;
+      }
+      bucket.put(key.orElseThrow(), receipt.get());
+      add(
+          name,
+          WARNING,
+          "Your S3-compatible store ignores If-None-Match. So two backups with the same name can overwrite each other. Update the store, or use only one schedule.");
+    } catch (BucketException failure) {
+      if (failure.status() == 412) {
+        add(name, PASSED, "The bucket refuses to overwrite objects.");
+      } else {
+        add(name, FAILED, Failures.message(failure));
+      }
+    }
+  }
+
+  /** CloudFormation can't change the encryption of an existing bucket. */
+  private void checkEncryption(Optional<String> keyArn) {
+    Optional<String> expected = dependencies.settings().storage().kmsKeyArn();
+    if (expected.isPresent() && !expected.equals(keyArn)) {
+      add(
+          "bucket: encryption",
+          WARNING,
+          "S3 encrypts the snapshots with %s, not with the stack's EncryptionKey. Set the bucket's default encryption to %s."
+              .formatted(keyArn.orElse("its own key"), expected.get()));
+    }
+  }
+
+  private long requireFreeSpace(Optional<ListedSnapshot> newest) throws IOException {
+    long usable = Files.getFileStore(dependencies.temporaryDirectory()).getUsableSpace();
+
+    if (newest.isPresent() && newest.get().sizeBytes() > usable) {
+      throw new ExplainedException(
+          "%s has %s bytes free, but the newest snapshot has %s. Set the parameter Staging to stream."
+              .formatted(dependencies.temporaryDirectory(), usable, newest.get().sizeBytes()));
+    }
+    return usable;
+  }
+
+  private static String readTags(SnapshotCatalog catalog, Optional<ListedSnapshot> newest)
+      throws IOException, InterruptedException {
+
+    if (newest.isEmpty()) {
+      return "Not checked, because the bucket contains no snapshot yet.";
+    }
+    catalog.retention(newest.get().name());
+    return "s3:GetObjectTagging is granted.";
+  }
+
+  private String requireOwnFolder(SnapshotCatalog catalog)
+      throws IOException, InterruptedException {
+    Optional<String> problem = new SharedFolder(catalog).findProblem();
+    if (problem.isPresent()) {
+      throw new ExplainedException(problem.get());
+    }
+    return "No other cluster uses " + dependencies.catalog().keyPrefix() + ".";
+  }
+
+  private static List<String> requireSnapshotCapability(VaultSession session)
+      throws IOException, InterruptedException {
+    List<String> capabilities;
+    try {
+      capabilities = session.capabilities(SNAPSHOT_PATH);
+    } catch (VaultException denied) {
+      if (denied.canRetry()) {
+        throw denied;
+      }
+      throw new ExplainedException(
+          "%s The permission for snapshots couldn't be checked. The token's policy in the root namespace must also contain: %s"
+              .formatted(Failures.sentence(denied), SNAPSHOT_POLICY),
+          denied);
+    }
+    if (!capabilities.contains("read") && !capabilities.contains("root")) {
+      throw new ExplainedException(
+          "The token has only the capabilities %s for snapshots. Add this to its policy in the root namespace: %s"
+              .formatted(capabilities, SNAPSHOT_POLICY));
+    }
+    return capabilities;
+  }
+
+  private static String describe(ActiveNode node) {
+    return "%s%s, storage raft, seal %s"
+        .formatted(
+            node.address(),
+            node.version().isEmpty() ? "" : ", version " + node.version(),
+            node.sealType());
+  }
+
+  private static String describe(VaultToken.Kind token) {
+    return switch (token) {
+      case GIVEN -> "The AWS secret contains a token, so no login is needed.";
+      case SERVICE, LIMITED -> "Vault accepted the login and issued a service token.";
+      case BATCH -> "Vault accepted the login and issued a batch token.";
+    };
+  }
+
+  /** Runs {@code task} and adds its result. Returns nothing if the task failed. */
+  private <T> Optional<T> check(String name, Task<T> task, Function<T, String> describe)
+      throws InterruptedException {
+    try {
+      T result = task.run();
+      add(name, PASSED, describe.apply(result));
+      return Optional.of(result);
+    } catch (IOException | RuntimeException failure) {
+      dependencies.log().ifBug("Check '" + name + "' failed unexpectedly", failure);
+      add(name, FAILED, Failures.message(failure));
+      return Optional.empty();
+    }
+  }
+
+  /** Adds those of these checks that have no result yet. */
+  private void markUntried(String... names) {
+    for (String name : names) {
+      if (checks.stream().noneMatch(check -> check.name().equals(name))) {
+        add(name, NOT_TRIED, "Not checked, because an earlier check failed.");
+      }
+    }
+  }
+
+  private void add(String name, SetupReport.Result result, String finding) {
+    checks.add(new SetupReport.Check(name, result, finding));
+  }
+}

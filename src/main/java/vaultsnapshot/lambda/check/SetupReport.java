@@ -1,0 +1,40 @@
+package vaultsnapshot.lambda.check;
+
+import com.google.gson.annotations.SerializedName;
+import java.util.List;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * The result of {@link SetupCheck}.
+ *
+ * @param cluster the name from {@code CLUSTER_NAME}
+ */
+public record SetupReport(String cluster, List<Check> checks) {
+
+  public enum Result {
+    PASSED,
+    /** Backups work, but you should change the setting. */
+    WARNING,
+    FAILED,
+    /** An earlier check failed that this one depends on. */
+    NOT_TRIED
+  }
+
+  /**
+   * The result of one check.
+   *
+   * @param finding the facts found, or what to change
+   */
+  public record Check(@SerializedName("check") String name, Result result, String finding) {}
+
+  /** Returns whether a backup would probably succeed. */
+  public boolean passed() {
+    return checks.stream()
+        .allMatch(check -> check.result() == Result.PASSED || check.result() == Result.WARNING);
+  }
+
+  /** Returns the result as indented JSON. */
+  public String toJson() {
+    return RecordJson.printResult("checked", passed(), this);
+  }
+}

@@ -1,0 +1,106 @@
+package vaultsnapshot.recovery.contents;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.zip.GZIPInputStream;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+
+/** Decrypts entries. Every 'vault operator rotate' adds a key to the cluster's keyring. */
+public final class Keyring implements AutoCloseable {
+  /** The entry that contains the keyring, encrypted with the root key. */
+  static final String ENTRY = "core/keyring";
+
+  /** Each encrypted value begins with its key's number and the format's version. */
+  private static final int HEADER_BYTES = Integer.BYTES + 1;
+
+  /** In this version of the format, the entry's key authenticates the value. */
+  private static final byte VERSION = 2;
+
+  private final Map<Integer, byte[]> keys = new HashMap<>();
+
+  Keyring(byte[] entry, byte[] rootKey) throws IOException {
+    byte[] json = decrypt(ENTRY, entry, rootKey);
+    for (JsonElement element : parse(ENTRY, json).getAsJsonArray("Keys")) {
+      JsonObject key = element.getAsJsonObject();
+      byte[] value = Base64.getDecoder().decode(key.get("Value").getAsString());
+      keys.put(key.get("Term").getAsInt(), value);
+    }
+    Arrays.fill(json, (byte) 0);
+  }
+
+  /** Creates a copy that is erased separately. */
+  Keyring(Keyring original) {
+    original.keys.forEach((term, key) -> keys.put(term, key.clone()));
+  }
+
+  /** Key numbers are small, so encrypted values begin with 0. Unencrypted values are text. */
+  static boolean isEncrypted(byte[] value) {
+    return value.length > HEADER_BYTES && value[0] == 0;
+  }
+
+  public byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
+    byte[] key = isEncrypted(value) ? keys.get(ByteBuffer.wrap(value).getInt()) : null;
+    if (key == null) {
+      throw new DamagedArchiveException(
+          entryKey + " isn't encrypted with a key of the cluster. Use another snapshot.");
+    }
+    return decrypt(entryKey, value, key);
+  }
+
+  /** Encrypts with the newest key. */
+  public byte[] encrypt(String entryKey, byte[] content) {
+    int newest = Collections.max(keys.keySet());
+    byte[] key = keys.getOrDefault(newest, new byte[0]);
+    byte[] encrypted = AesGcm.encrypt(key, content, entryKey.getBytes(StandardCharsets.UTF_8));
+    return ByteBuffer.allocate(HEADER_BYTES + encrypted.length)
+        .putInt(newest)
+        .put(VERSION)
+        .put(encrypted)
+        .array();
+  }
+
+  /**
+   * Parses decrypted JSON. If it begins with {@code G}, the rest is compressed with gzip.
+   *
+   * @param name the entry's key or the secret's path, for the error message
+   */
+  public static JsonObject parse(String name, byte[] content) throws IOException {
+    byte[] json = content;
+    if (content.length > 0 && content[0] == 'G') {
+      json =
+          new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))
+              .readAllBytes();
+    }
+    return Json.object(new String(json, StandardCharsets.UTF_8))
+        .orElseThrow(() ->
+            new ExplainedException(
+                "%s can't be read. Only JSON objects with at most %,d levels can."
+                    .formatted(name, Json.MAX_DEPTH)));
+  }
+
+  private static byte[] decrypt(String entryKey, byte[] value, byte[] key)
+      throws DamagedArchiveException {
+    byte[] additionalData =
+        value[Integer.BYTES] < VERSION ? new byte[0] : entryKey.getBytes(StandardCharsets.UTF_8);
+    return AesGcm.decrypt(key, value, HEADER_BYTES, additionalData)
+        .orElseThrow(() ->
+            new DamagedArchiveException(
+                entryKey + " was changed after the cluster wrote it. Use another snapshot."));
+  }
+
+  @Override
+  public void close() {
+    keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
+  }
+}

@@ -1,0 +1,50 @@
+package vaultsnapshot.recovery.contents;
+
+import com.google.gson.JsonObject;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * A KV secrets engine.
+ *
+ * @param path the mount path, with a slash at its end
+ * @param storage the prefix of its entries' keys
+ * @param versioned whether it is KV v2
+ */
+public record KvMount(String path, String storage, boolean versioned) {
+  public static final String V1 = "KV v1";
+  public static final String V2 = "KV v2";
+
+  /** Returns the engine if it is a KV engine. */
+  static Optional<KvMount> of(Mount engine, Namespace namespace) {
+    String folder = namespace.folderOf(engine);
+    return switch (engine(engine.description())) {
+      case V1 -> Optional.of(new KvMount(engine.path(), folder, false));
+      case V2 -> {
+        String uuid = engine.description().get("backend_aware_uuid").getAsString();
+        yield Optional.of(new KvMount(engine.path(), folder + uuid + "/", true));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  /**
+   * Returns an engine's type and version, such as {@code KV v2} or {@code pki}.
+   *
+   * @param mount its description in a mount table or in a response of the server
+   */
+  public static String engine(JsonObject mount) {
+    String type = mount.get("type").getAsString();
+    if (!Set.of("kv", "generic").contains(type)) {
+      return type;
+    }
+    Optional<String> version = Json.text(Json.objectOrEmpty(mount, "options"), "version");
+    return version.equals(Optional.of("2")) ? V2 : V1;
+  }
+
+  /** Returns the key prefix of the entries that contain the secrets' names. */
+  String namePrefix() {
+    return versioned ? storage + "metadata/" : storage;
+  }
+}

@@ -1,0 +1,228 @@
+package vaultsnapshot.recovery.contents;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+
+/** Reads the KV secrets of a namespace in a snapshot. */
+public record KvSecrets(Namespace namespace) {
+
+  /**
+   * Lists the secrets at and below {@code path}, without their data. An empty path lists all.
+   *
+   * @param found receives each secret; they are unsorted, because KV v2 encrypts the names
+   */
+  public void list(String path, Consumer<KvSecret> found) throws IOException {
+    Map<String, KvMount> mounts = new HashMap<>();
+    for (Mount engine : namespace.mounts()) {
+      KvMount.of(engine, namespace).ifPresent(kv -> mounts.put(namespace.folderOf(engine), kv));
+    }
+    try (EntryReader reader = namespace.open()) {
+      while (reader.next(namespace.enginesFolder())) {
+        String key = reader.key();
+        int end = key.indexOf('/', namespace.enginesFolder().length()) + 1;
+        KvMount mount = mounts.get(key.substring(0, end));
+        if (mount != null && key.startsWith(mount.namePrefix())) {
+          KvSecret secret = describe(mount, reader);
+          if (path.isEmpty() || (secret.path() + "/").startsWith(path + "/")) {
+            found.accept(secret);
+          }
+        }
+      }
+    }
+  }
+
+  private KvSecret describe(KvMount mount, EntryReader reader) throws IOException {
+    if (!mount.versioned()) {
+      String path = mount.path() + reader.key().substring(mount.storage().length());
+      return new KvSecret(path, new JsonObject());
+    }
+    KvMetadata metadata = new KvMetadata(namespace.decrypt(reader));
+    return new KvSecret(
+        mount.path() + metadata.name(),
+        new JsonObject(),
+        metadata.describe(metadata.currentVersion()),
+        new JsonObject());
+  }
+
+  /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
+  public JsonObject engineSettings(Mount engine) throws IOException {
+    Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::versioned);
+    if (mount.isEmpty()) {
+      return new JsonObject();
+    }
+    try (EntryReader reader = namespace.open()) {
+      // An engine whose settings were never changed has no such entry.
+      byte[] settings =
+          reader.find(mount.get().storage() + "config") ? namespace.decrypt(reader) : new byte[0];
+      return KvMetadata.settings(ProtobufMessage.parse(settings), 1);
+    }
+  }
+
+  /**
+   * Reads the newest version of each secret in a folder, except deleted secrets.
+   *
+   * @param folder a path that ends with a slash
+   * @return the paths of the deleted secrets
+   * @throws MissingFromSnapshotException if there is none
+   */
+  public List<String> readFolder(String folder, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    KvMount mount = mountOf(folder);
+    String names = folder.substring(mount.path().length());
+    AtomicInteger found = new AtomicInteger();
+    List<String> deleted = new ArrayList<>();
+    Content.Visitor<KvSecret> counter =
+        (path, secret) -> {
+          found.incrementAndGet();
+          receiver.accept(path, secret);
+        };
+    if (mount.versioned()) {
+      new KvVersions(namespace, mount)
+          .read(
+              (metadata, takenAt) -> {
+                boolean isInFolder = metadata.name().startsWith(names);
+                if (isInFolder && metadata.isDeleted(takenAt)) {
+                  deleted.add(mount.path() + metadata.name());
+                  return Optional.empty();
+                }
+                return isInFolder ? Optional.of(metadata.currentVersion()) : Optional.empty();
+              },
+              counter);
+    } else {
+      readUnversioned(mount, names, counter);
+    }
+    if (found.get() == 0) {
+      throw !deleted.isEmpty()
+          ? new MissingFromSnapshotException(
+              "All %d secrets in %s were deleted before the snapshot was taken."
+                  .formatted(deleted.size(), folder))
+          : notFound(folder);
+    }
+    return deleted;
+  }
+
+  private void readUnversioned(KvMount mount, String names, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    try (EntryReader reader = namespace.open()) {
+      while (reader.next(mount.storage() + names)) {
+        String path = mount.path() + reader.key().substring(mount.storage().length());
+        receiver.accept(path, unversioned(path, reader));
+      }
+    }
+  }
+
+  private Content<KvSecret> unversioned(String path, EntryReader entry) {
+    Content<byte[]> data = namespace.content(entry);
+    return () -> new KvSecret(path, Keyring.parse(path, data.read()));
+  }
+
+  /**
+   * Reads a secret.
+   *
+   * @param version the version to read, or nothing for the newest
+   * @throws IOException if the snapshot doesn't contain the secret
+   */
+  public KvSecret read(String path, Optional<Long> version)
+      throws IOException, InterruptedException {
+    return find(path, version).read();
+  }
+
+  /** Like {@link #read}, but reads only whether the snapshot contains the secret. */
+  public Content<KvSecret> find(String path, Optional<Long> version)
+      throws IOException, InterruptedException {
+    KvMount mount = mountOf(path);
+    String name = path.substring(mount.path().length());
+    List<Content<KvSecret>> found = new ArrayList<>();
+    if (mount.versioned()) {
+      new KvVersions(namespace, mount)
+          .read(
+              (metadata, _) ->
+                  metadata.name().equals(name)
+                      ? Optional.of(readableVersion(path, metadata, version))
+                      : Optional.empty(),
+              (_, secret) -> found.add(secret));
+    } else if (version.isPresent()) {
+      throw new ExplainedException(
+          mount.path() + " is KV v1, which has no versions. Omit --secret-version.");
+    } else {
+      try (EntryReader reader = namespace.open()) {
+        if (reader.find(mount.storage() + name)) {
+          found.add(unversioned(path, reader));
+        }
+      }
+    }
+    if (found.isEmpty()) {
+      throw notFound(path);
+    }
+    return found.getFirst();
+  }
+
+  private static long readableVersion(String path, KvMetadata metadata, Optional<Long> version)
+      throws IOException {
+    if (metadata.readableVersions().isEmpty()) {
+      throw new MissingFromSnapshotException(
+          "The snapshot contains no readable version of %s. Choose an earlier snapshot with --snapshot."
+              .formatted(path));
+    }
+    long number = version.orElse(metadata.currentVersion());
+    if (!metadata.readableVersions().contains(number)) {
+      throw new MissingFromSnapshotException(
+          "The snapshot doesn't contain version %d of %s, only %s. Choose another version with --secret-version, or an earlier snapshot with --snapshot."
+              .formatted(number, path, metadata.readableVersions()));
+    }
+    return number;
+  }
+
+  private KvMount mountOf(String path) throws IOException {
+    Optional<Mount> engine = namespace.engineOf(path);
+    if (engine.isEmpty()) {
+      throw notFound(path);
+    }
+    return KvMount.of(engine.get(), namespace)
+        .orElseThrow(() ->
+            new ExplainedException(
+                "%s is an engine of the type %s, which has no KV secrets."
+                    .formatted(engine.get().path(), engine.get().type())));
+  }
+
+  /** Explains why there is no secret at {@code path}, with the other paths in the snapshot. */
+  private ExplainedException notFound(String path) throws IOException {
+    String folder = path.endsWith("/") ? path : path + "/";
+    // The path of Vault's API, which people copy from policies and logs.
+    String withoutData = path.replaceFirst("/(data|metadata)/", "/");
+    Set<String> similar = new HashSet<>();
+    list(
+        "",
+        secret -> {
+          if (secret.path().startsWith(folder)) {
+            similar.add(folder);
+          } else if (secret.path().equals(withoutData)) {
+            similar.add(withoutData);
+          }
+        });
+    if (similar.contains(folder)) {
+      return new ExplainedException(
+          "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: vault-snapshot recover %s"
+              .formatted(path, Printable.shellWord(folder)));
+    }
+    if (similar.contains(withoutData)) {
+      return new ExplainedException(
+          "%s isn't in this snapshot, but %s is. Type the path without 'data/' or 'metadata/'."
+              .formatted(path, withoutData));
+    }
+    return new MissingFromSnapshotException(
+        "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
+            .formatted(path));
+  }
+}

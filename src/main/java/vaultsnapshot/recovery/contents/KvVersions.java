@@ -1,0 +1,136 @@
+package vaultsnapshot.recovery.contents;
+
+import com.google.gson.JsonNull;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * Reads the data of a KV v2 engine. Each version is in an entry of its own, whose key is a salted
+ * hash. The names stand before the salt, and the salt before the versions.
+ */
+final class KvVersions {
+  private static final byte[] NO_DATA = "null".getBytes(StandardCharsets.US_ASCII);
+
+  private final Namespace namespace;
+  private final KvMount mount;
+  private final List<Version> unsalted = new ArrayList<>();
+  private final Map<String, Version> wanted = new HashMap<>();
+  private boolean hasNoSalt;
+
+  private record Version(KvMetadata secret, long number) {}
+
+  KvVersions(Namespace namespace, KvMount mount) {
+    this.namespace = namespace;
+    this.mount = mount;
+  }
+
+  /** Chooses which version of a secret to read, if any. */
+  @FunctionalInterface
+  interface Choice {
+    Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
+  }
+
+  /** Reads one version of each chosen secret. Also names those whose data is missing. */
+  void read(Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    try (EntryReader reader = namespace.open()) {
+      while (reader.next(mount.storage())) {
+        String key = reader.key();
+        if (key.startsWith(mount.namePrefix())) {
+          KvMetadata secret = new KvMetadata(namespace.decrypt(reader));
+          choice
+              .version(secret, reader.archive().time())
+              .ifPresent(number -> unsalted.add(new Version(secret, number)));
+        } else if (key.equals(mount.storage() + "salt")) {
+          useSalt(new String(namespace.decrypt(reader), StandardCharsets.UTF_8));
+        } else if (key.startsWith(mount.storage() + "versions/")) {
+          if (!unsalted.isEmpty()) {
+            useTimes();
+          }
+          if (wanted.containsKey(key) || hasNoSalt) {
+            Content<byte[]> content = namespace.content(reader);
+            Version version = wanted.remove(hasNoSalt ? createdTime(content) : key);
+            if (version != null) {
+              receiver.accept(path(version), () -> secret(version, content));
+            }
+          }
+        }
+      }
+    }
+    unsalted.addAll(wanted.values());
+    for (Version lost : unsalted) {
+      receiver.accept(
+          path(lost),
+          () -> {
+            throw new ExplainedException(
+                "The snapshot lacks its data. Choose another snapshot with --snapshot.");
+          });
+    }
+  }
+
+  private String path(Version version) {
+    return mount.path() + version.secret().name();
+  }
+
+  private static String createdTime(Content<byte[]> version) throws IOException {
+    return KvMetadata.time(ProtobufMessage.parse(version.read()).message(2));
+  }
+
+  /**
+   * Finds the versions by the nanosecond in which they were written. If the first write to an
+   * engine was refused as too large, OpenBao never stores the salt, and can't read the engine
+   * itself after a restart.
+   */
+  private void useTimes() {
+    hasNoSalt = true;
+    Map<String, List<Version>> byTime =
+        unsalted.stream()
+            .collect(
+                Collectors.groupingBy(version -> version.secret().createdTime(version.number())));
+    // If two have the same time, nothing shows which is which. They count as missing.
+    byTime.forEach((time, versions) ->
+        versions.forEach(version ->
+            wanted.put(
+                versions.size() == 1 ? time : "ambiguous " + version.secret().name(), version)));
+    unsalted.clear();
+  }
+
+  private KvSecret secret(Version version, Content<byte[]> content) throws IOException {
+    String path = path(version);
+    byte[] data = ProtobufMessage.parse(content.read()).bytes(1);
+    return new KvSecret(
+        path,
+        Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : Keyring.parse(path, data),
+        version.secret().describe(version.number()),
+        version.secret().settings());
+  }
+
+  private void useSalt(String salt) {
+    for (Version version : unsalted) {
+      wanted.put(key(mount, salt, version.secret().name(), version.number()), version);
+    }
+    unsalted.clear();
+  }
+
+  /** Returns the key of the entry with a version's data. */
+  static String key(KvMount mount, String salt, String name, long version) {
+    String hash = sha256(salt + name + "|" + version);
+    return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
+  }
+
+  private static String sha256(String text) {
+    return HexFormat.of()
+        .formatHex(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+  }
+}

@@ -1,0 +1,50 @@
+package vaultsnapshot.recovery.contents;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The seal of a cluster, which encrypts the cluster's own keys.
+ *
+ * @param type such as {@code shamir} or {@code awskms}
+ * @param keyId the key outside the cluster, such as the ARN of a KMS key; empty if there is none
+ * @param rootKey the encrypted root key. It changes when people get new unseal keys
+ */
+public record Seal(String type, String keyId, ByteBuffer rootKey) {
+
+  static Seal of(String type, SealedMessage rootKey) {
+    String keyId = rootKey.isFromEnterprise() ? "" : rootKey.keyId();
+    return new Seal(type, keyId, ByteBuffer.wrap(rootKey.bytes()));
+  }
+
+  /** Returns whether people unseal the cluster with their keys. */
+  public boolean isShamir() {
+    return type.equals("shamir");
+  }
+
+  /** Returns whether a cluster with this seal can restore data of the seal {@code other}. */
+  public boolean opens(Seal other) {
+    return isShamir() ? rootKey.equals(other.rootKey) : hasKeyOf(other);
+  }
+
+  /** Returns whether a cluster with the seal {@code other} unseals with the same external key. */
+  public boolean hasKeyOf(Seal other) {
+    return type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
+  }
+
+  byte[] rootKeyBytes() {
+    byte[] bytes = new byte[rootKey.remaining()];
+    rootKey.duplicate().get(bytes);
+    return bytes;
+  }
+
+  private String stableKeyId() {
+    return switch (type) {
+      // The ARNs of a multi-Region key's replicas differ only in the Region.
+      case "awskms" -> keyId.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
+      case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
+      case "static" -> keyId;
+      // Other seals store only the key's version, which changes with each rotation.
+      default -> "";
+    };
+  }
+}

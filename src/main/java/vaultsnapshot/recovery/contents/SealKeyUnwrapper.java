@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.contents;
+
+import java.io.IOException;
+
+/** Provides the AES keys that the cluster's seal encrypts with. */
+@FunctionalInterface
+public interface SealKeyUnwrapper {
+  /**
+   * Returns the AES key of one message. The caller overwrites it after use.
+   *
+   * @param keyId the key that encrypted {@code wrappedKey}, such as the ARN of a KMS key
+   * @param wrappedKey the encrypted AES key; empty for seals that have only one key
+   */
+  byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
+
+  /** Creates the key of a Shamir or static seal, which has only one. */
+  static SealKeyUnwrapper of(byte[] key) {
+    return (keyId, wrappedKey) -> key.clone();
+  }
+}

@@ -1,0 +1,64 @@
+package vaultsnapshot.recovery.contents;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A message that the cluster's seal encrypted. It is the protobuf message {@code BlobInfo}, with
+ * the fields 1 ciphertext, 2 nonce and 5 key information, which has the fields 3 key id and 5
+ * encrypted AES key. With Shamir, the ciphertext begins with the nonce.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
+public record SealedMessage(byte[] bytes) {
+  private static final int CIPHERTEXT = 1;
+  private static final int NONCE = 2;
+  private static final int KEY_INFORMATION = 5;
+
+  /** Returns whether Vault Enterprise wrote the message. It adds text around it. */
+  boolean isFromEnterprise() {
+    try {
+      ProtobufMessage.parse(bytes);
+      return bytes.length > 0 && bytes[0] == 'm';
+    } catch (BufferUnderflowException otherFormat) {
+      return true;
+    }
+  }
+
+  /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
+  String keyId() {
+    return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).text(3);
+  }
+
+  /** Returns the AES key of this message. The caller overwrites it after use. */
+  byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
+    ProtobufMessage keyInformation = ProtobufMessage.parse(bytes).message(KEY_INFORMATION);
+    return sealKey.unwrap(keyId(), keyInformation.bytes(5));
+  }
+
+  /** Returns the content, or nothing if the key is wrong. */
+  Optional<byte[]> decrypt(byte[] key) {
+    ProtobufMessage message = ProtobufMessage.parse(bytes);
+    byte[] nonce = message.bytes(NONCE);
+    byte[] ciphertext = message.bytes(CIPHERTEXT);
+    byte[] nonceAndCiphertext = Arrays.copyOf(nonce, nonce.length + ciphertext.length);
+    System.arraycopy(ciphertext, 0, nonceAndCiphertext, nonce.length, ciphertext.length);
+    return AesGcm.decrypt(key, nonceAndCiphertext, 0, new byte[0]);
+  }
+
+  /** Returns a message with other content that the same key opens. */
+  public SealedMessage withContent(byte[] content, byte[] key) {
+    byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
+    int nonceBytes = ProtobufMessage.parse(bytes).bytes(NONCE).length;
+    return new SealedMessage(
+        ProtobufMessage.replace(
+            bytes,
+            Map.of(
+                CIPHERTEXT,
+                Arrays.copyOfRange(encrypted, nonceBytes, encrypted.length),
+                NONCE,
+                Arrays.copyOf(encrypted, nonceBytes))));
+  }
+}

@@ -1,0 +1,210 @@
+package vaultsnapshot.recovery.contents;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Decrypts a snapshot. Verify its archive first. */
+public final class SealedSnapshot {
+  static final String SEAL_CONFIG = "core/seal-config";
+  public static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
+  public static final String OTHER_CLUSTER =
+      "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.";
+
+  /**
+   * These open the other entries, or describe the cluster. The list of locked users in {@code
+   * core/login/} is left out, because it can be long.
+   */
+  private static final Pattern CORE_ENTRIES =
+      Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt");
+
+  private final Archive archive;
+  private final Instant takenAt;
+  private final SortedMap<String, byte[]> entries = new TreeMap<>();
+  private final byte[] checksums;
+  private final byte[] sealedChecksums;
+
+  /** Reads the entries that are needed to decrypt the others. */
+  public SealedSnapshot(Archive archive) throws IOException {
+    this.archive = archive;
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      takenAt = reader.archive().time();
+      while (reader.next("")) {
+        String key = reader.key();
+        if (CORE_ENTRIES.matcher(key).matches()) {
+          entries.put(key, reader.value());
+        }
+      }
+      checksums = reader.archive().readSums();
+      sealedChecksums = reader.archive().readSealedSums();
+    }
+  }
+
+  /** The archive. It is read several times. */
+  @FunctionalInterface
+  public interface Archive {
+    /** Opens the archive at its beginning. The caller closes the stream. */
+    InputStream open() throws IOException;
+  }
+
+  Archive archive() {
+    return archive;
+  }
+
+  /** Returns when the server began to write the archive, rounded to seconds. */
+  public Instant takenAt() {
+    return takenAt;
+  }
+
+  /** Returns the seal's type, such as {@code shamir} or {@code awskms}. */
+  public String sealType() throws IOException {
+    return sealConfig("type");
+  }
+
+  /** Returns the seal whose key {@link #unseal} needs. */
+  public Seal seal() throws IOException {
+    return Seal.of(sealType(), rootKeyMessage());
+  }
+
+  /** Clusters from before Vault 1.3 store no root key until their first rekey. */
+  private SealedMessage rootKeyMessage() {
+    return new SealedMessage(entries.getOrDefault(ROOT_KEY, sealedChecksums));
+  }
+
+  /** Returns the number of unseal keys that {@link #unseal} needs. */
+  public int requiredUnsealKeys() throws IOException {
+    return Integer.parseInt(sealConfig("secret_threshold"));
+  }
+
+  /**
+   * Like {@link #unseal(SealKeyUnwrapper)}, with the keys of a Shamir or static seal. The opened
+   * snapshot keeps a copy of them.
+   */
+  public OpenSnapshot unseal(List<byte[]> unsealKeys) throws IOException {
+    byte[] combined = ShamirShares.combine(unsealKeys);
+    try {
+      return unseal(SealKeyUnwrapper.of(combined), unsealKeys);
+    } finally {
+      Arrays.fill(combined, (byte) 0);
+    }
+  }
+
+  /**
+   * Checks that the cluster wrote this archive, and decrypts its keys.
+   *
+   * @throws WrongKeyException if the key belongs to another cluster or was replaced
+   * @throws vaultsnapshot.core.archive.DamagedArchiveException if the archive was changed
+   */
+  public OpenSnapshot unseal(SealKeyUnwrapper sealKey) throws IOException {
+    return unseal(sealKey, List.of());
+  }
+
+  private OpenSnapshot unseal(SealKeyUnwrapper sealKey, List<byte[]> unsealKeys)
+      throws IOException {
+    SealedMessage message = rootKeyMessage();
+    if (message.isFromEnterprise() || !Keyring.isEncrypted(entry(Keyring.ENTRY))) {
+      throw new ExplainedException(
+          "This snapshot comes from Vault Enterprise, whose snapshots can't be read.");
+    }
+    byte[] key = message.unwrapKey(sealKey);
+    byte[] content =
+        message
+            .decrypt(key)
+            .orElseThrow(() ->
+                new WrongKeyException(
+                    "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them."));
+    checkSealedChecksums(sealKey);
+    // The root keys are a JSON array with one base64 string.
+    byte[] rootKeys =
+        entries.containsKey(ROOT_KEY) ? content : jsonArray(Base64.getEncoder().encode(key));
+    byte[] rootKey =
+        Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
+    try {
+      Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
+      return new OpenSnapshot(
+          archive,
+          entries,
+          keyring,
+          rootKeys,
+          message,
+          key,
+          unsealKeys.stream().map(byte[]::clone).toList());
+    } finally {
+      Arrays.fill(rootKey, (byte) 0);
+    }
+  }
+
+  /**
+   * Decrypts the snapshot with the keys of a newer one of the same cluster. This also works if the
+   * cluster was rekeyed since, because its keyring still has all earlier keys.
+   *
+   * @throws ExplainedException if it is another cluster
+   */
+  public OpenSnapshot unsealWith(OpenSnapshot newer) throws IOException {
+    OpenSnapshot opened =
+        new OpenSnapshot(
+            archive,
+            entries,
+            new Keyring(newer.keyring()),
+            newer.rootKeys().clone(),
+            newer.rootKeyMessage(),
+            newer.sealKey().clone(),
+            newer.unsealKeys().stream().map(byte[]::clone).toList());
+    try {
+      opened.mounts();
+    } catch (DamagedArchiveException otherKeys) {
+      opened.close();
+      throw new ExplainedException(OTHER_CLUSTER, otherKeys);
+    }
+    return opened;
+  }
+
+  private static byte[] jsonArray(byte[] text) {
+    return ByteBuffer.allocate(text.length + 4)
+        .put(new byte[] {'[', '"'})
+        .put(text)
+        .put(new byte[] {'"', ']'})
+        .array();
+  }
+
+  /** An attacker who changes the archive can recompute SHA256SUMS, but not its encrypted copy. */
+  private void checkSealedChecksums(SealKeyUnwrapper sealKey) throws IOException {
+    SealedMessage message = new SealedMessage(sealedChecksums);
+    byte[] key = message.unwrapKey(sealKey);
+    Optional<Set<String>> expected = message.decrypt(key).map(SealedSnapshot::lines);
+    Arrays.fill(key, (byte) 0);
+    if (!expected.equals(Optional.of(lines(checksums)))) {
+      throw new DamagedArchiveException(
+          "the archive was changed after the cluster wrote it. Use another snapshot.");
+    }
+  }
+
+  /** The order of the lines differs between SHA256SUMS and its encrypted copy. */
+  private static Set<String> lines(byte[] text) {
+    return new String(text, StandardCharsets.UTF_8).lines().collect(Collectors.toSet());
+  }
+
+  private String sealConfig(String name) throws IOException {
+    return Keyring.parse(SEAL_CONFIG, entry(SEAL_CONFIG)).get(name).getAsString();
+  }
+
+  private byte[] entry(String key) throws IOException {
+    return Optional.ofNullable(entries.get(key))
+        .orElseThrow(() ->
+            new ExplainedException(
+                "The snapshot has no entry %s, so it can't be read.".formatted(key)));
+  }
+}

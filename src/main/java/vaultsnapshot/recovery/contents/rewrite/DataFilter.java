@@ -1,0 +1,203 @@
+package vaultsnapshot.recovery.contents.rewrite;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.EntryReader;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.MountTables;
+import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.ServerVersion;
+import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
+
+/**
+ * Decides which data of a snapshot another cluster gets: everything that it can hold and that is
+ * safe for its purpose. The report names all the rest.
+ */
+record DataFilter(
+    OpenSnapshot snapshot,
+    Purpose purpose,
+    Predicate<String> hasPlugin,
+    ChangedEntries changes,
+    RewriteReport report,
+    Dependents dependents) {
+  private static final Pattern MOUNT_FOLDER =
+      Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
+
+  private static final String LEASES = "expire/id/";
+  private static final String CONNECTING = "Could contact other systems";
+
+  private record KeptMount(String namespace, Mount mount) {}
+
+  void applyFor(OpenSnapshot target) throws IOException {
+    ServerVersion server = ServerVersion.of(target);
+    boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
+    Map<String, KeptMount> kept = filterNamespaces(server);
+    kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
+    filterEntries(
+        kept,
+        sameProduct
+            ? Optional.empty()
+            : Optional.of(new ProductConversion(server, changes, report)));
+    if (purpose == Purpose.ISOLATED) {
+      changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
+      changes.remove("core/plugin-runtime-catalog/");
+    }
+  }
+
+  private Map<String, KeptMount> filterNamespaces(ServerVersion server) throws IOException {
+    Map<String, KeptMount> kept = new HashMap<>();
+    Set<String> keptFolders = new HashSet<>();
+    for (Map.Entry<String, String> namespace : Namespace.folders(snapshot).entrySet()) {
+      String path = namespace.getKey();
+      if (!server.openBao()) {
+        report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
+        dependents.addLeftOut(path);
+      } else if (!Namespace.hasOwnKeys(snapshot, namespace.getValue())) {
+        keptFolders.add(namespace.getValue());
+        kept.putAll(filterMounts(path, namespace.getValue(), false, true));
+      } else if (purpose == Purpose.MOVE) {
+        report.addTask("Unseal these namespaces with their own keys", path);
+      } else {
+        // Their leases and static roles can't be found without these keys.
+        report.addLeftOut("Namespaces with their own unseal keys", path);
+        dependents.addLeftOut(path);
+      }
+    }
+    if (server.openBao() && purpose == Purpose.MOVE) {
+      return kept;
+    }
+    // The keys of the entries also show namespaces whose parent can't be decrypted.
+    for (String key : snapshot.entries().keySet()) {
+      String folder = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
+      if (key.contains(Namespace.LIST) && !keptFolders.contains(folder)) {
+        changes.remove(key);
+        changes.remove(folder);
+      }
+    }
+    return kept;
+  }
+
+  /** Returns the mounts that the target gets, by the folders of their entries. */
+  private Map<String, KeptMount> filterMounts(
+      String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
+    Map<String, KeptMount> kept = new HashMap<>();
+    MountTables tables = new MountTables(snapshot, folder);
+    List<Mount> mounts = tables.mounts();
+    for (Mount mount : mounts) {
+      String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
+      if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
+        kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
+        if (purpose == Purpose.COPY
+            && !mount.isLogin()
+            && mount.hasUserData()
+            && !mount.isSelfContained()) {
+          report.addTask(
+              "Until you change their connections, requests to these engines change the original's systems",
+              namespace + mount.path());
+        }
+        if (mount.hasUserData() && !mount.isBuiltIn()) {
+          checkPlugin(mount.plugin(), namespace + mount.path());
+        }
+        continue;
+      }
+      changes.remove(folder + mount.folder());
+      dependents.addLeftOut(namespace + mount.path());
+      changes.remove(folder + "sys/" + LEASES + mount.path());
+      if (mount.hasUserData()) {
+        report.addLeftOut(
+            purpose == Purpose.ISOLATED ? CONNECTING : "This cluster has no plugin for", name);
+      }
+    }
+    mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));
+    new MountTableWriter(tables, changes).write(mounts, vaultsForm);
+    return kept;
+  }
+
+  private boolean canRun(Mount mount) {
+    if (purpose == Purpose.ISOLATED) {
+      return mount.isSelfContained();
+    }
+    // A new cluster learns of external plugins from the snapshot.
+    String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
+    return mount.isBuiltIn()
+        || hasPlugin.test(mount.plugin())
+        || snapshot.entries().containsKey(registration)
+        || !snapshot.keys(registration + "/").isEmpty();
+  }
+
+  private void checkPlugin(String plugin, String path) {
+    if (!hasPlugin.test(plugin)) {
+      report.addTask(
+          "Install the plugin %s on each node, for".formatted(plugin.replaceFirst(".*?/", "")),
+          path);
+    }
+  }
+
+  private void filterEntries(Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
+      throws IOException {
+    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      while (reader.next("")) {
+        String key = reader.key();
+        dependents.filterRateLimit(reader);
+        if (purpose == Purpose.MOVE) {
+          dependents.nameLease(key);
+        }
+        Matcher folder = MOUNT_FOLDER.matcher(key);
+        KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
+        if (owner == null) {
+          conversion.ifPresent(products -> products.convertOther(key));
+          continue;
+        }
+        MountEntry entry =
+            new MountEntry(
+                owner.mount(),
+                owner.namespace() + owner.mount().path(),
+                folder.group(),
+                key.substring(folder.end()),
+                () -> snapshot.json(key, reader.value()));
+        if (entry.is("database", "config/")) {
+          String plugin = Json.text(entry.json().read(), "plugin_name").orElse("");
+          checkPlugin("database/" + plugin, entry.pathIn("config/"));
+        }
+        if (purpose != Purpose.MOVE) {
+          filterForCopy(owner.namespace(), entry);
+        }
+        if (conversion.isPresent()) {
+          conversion.get().convert(entry);
+        }
+      }
+    }
+  }
+
+  /**
+   * Otherwise, a copy would delete the original's database and cloud users, or change passwords.
+   */
+  private void filterForCopy(String namespace, MountEntry entry) {
+    if (entry.is("system", LEASES)) {
+      changes.remove(entry.folder() + "expire/");
+      // The rest of the path has a folder for each user or role.
+      String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
+      report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
+    } else if (entry.mount().isOwnWork(entry.name())) {
+      changes.remove(entry.key());
+      if (entry.name().startsWith("static-role")) {
+        report.addLeftOut(
+            "Static roles, which would change the original's passwords",
+            entry.mountPath() + "static-roles/");
+      }
+    } else if (purpose == Purpose.ISOLATED && entry.is("system", "login-mfa/")) {
+      changes.remove(entry.key());
+      report.addLeftOut(CONNECTING, namespace + "identity/mfa/");
+    }
+  }
+}

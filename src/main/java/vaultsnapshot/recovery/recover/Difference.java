@@ -1,0 +1,46 @@
+package vaultsnapshot.recovery.recover;
+
+import java.util.List;
+
+/**
+ * How an item of a snapshot differs from the live cluster. Contains no secrets.
+ *
+ * @param state what follows from it
+ * @param present identifies the present value, so that a later change is noticed
+ * @param remarks what changes, or what to know before; for {@link State#FINAL}, why
+ */
+record Difference(State state, int present, List<String> remarks) {
+  enum State {
+    /** Vault doesn't have the item. */
+    MISSING,
+
+    /** Vault has another value, and can bring it back later. */
+    DIFFERENT,
+
+    /** Vault has another value, and would lose it. */
+    LOSES_VALUE,
+
+    /** Vault has the same. A remark says if that will change. */
+    SAME,
+
+    /** The item differs, but can't or needn't be written. */
+    FINAL
+  }
+
+  static final Difference MISSING = new Difference(State.MISSING, 0, List.of());
+  static final Difference SAME = new Difference(State.SAME, 0, List.of());
+
+  static Difference because(String reason) {
+    return new Difference(State.FINAL, 0, List.of(reason));
+  }
+
+  /** Returns the difference of settings, of which {@code changes} names those that differ. */
+  static Difference ofSettings(List<String> changes) {
+    return changes.isEmpty() ? SAME : new Difference(State.DIFFERENT, 0, changes);
+  }
+
+  /** Returns the item's line in the plan. */
+  String describe(String path) {
+    return remarks.isEmpty() ? path : path + ": " + String.join(", ", remarks);
+  }
+}

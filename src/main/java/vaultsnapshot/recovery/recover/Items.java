@@ -1,0 +1,63 @@
+package vaultsnapshot.recovery.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.contents.KvSecrets;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.TransitBackups;
+
+/**
+ * All items of one kind in an engine of a snapshot, such as its secrets. There can be too many to
+ * keep them in memory. A new kind implements this interface, and gets a line in {@link #readerFor}.
+ */
+interface Items {
+  /** Reads the items of an engine, for the live engine that gets them. */
+  @FunctionalInterface
+  interface Reader {
+    Items read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
+  }
+
+  /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
+  static @Nullable Reader readerFor(RecoveryRequest request, Namespace snapshot, Mount engine) {
+    DataApi api = request.api();
+    KvSecrets secrets = snapshot.kvSecrets();
+    return switch (engine.type()) {
+      case "kv", "generic" ->
+          (selection, live) -> KvItems.of(request, secrets, selection, engine, live);
+      case "transit" ->
+          (_, _) -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
+      case "pki" -> (_, live) -> new CertificateAuthorities(api, snapshot, engine, live);
+      case "system", "ns_system" -> (_, _) -> new Policies(api, snapshot.policies());
+      default -> null;
+    };
+  }
+
+  /** Reads them from the snapshot. */
+  void read(Receiver<Item> receiver) throws IOException, InterruptedException;
+
+  /** Returns whether an item can need earlier ones, so that they are written one at a time. */
+  default boolean areOrdered() {
+    return false;
+  }
+
+  /** Returns the engine's own settings, by the API's paths below the engine. */
+  default Map<String, JsonObject> settings() {
+    return Map.of();
+  }
+
+  /** Names what can't be recovered if the engine itself is gone, or returns an empty text. */
+  default String lostWithEngine() {
+    return "";
+  }
+
+  /** Returns the paths that {@link #read} skipped, because the snapshot marks them as deleted. */
+  default Set<String> deleted() {
+    return Set.of();
+  }
+}

@@ -1,0 +1,50 @@
+package vaultsnapshot.recovery.recover;
+
+import java.util.Optional;
+
+/**
+ * The items that a user wants.
+ *
+ * @param path a path in the snapshot. With a slash at its end, it means a folder or an engine
+ * @param target where they go
+ */
+public record Selection(String path, String target) {
+  /**
+   * Selects {@code path}.
+   *
+   * @param target where it goes. Like in {@code cp}, a folder keeps the name of a single item
+   */
+  public static Selection of(String path, Optional<String> target) {
+    String from = Policies.apiPath(path);
+    String to = target.map(Policies::apiPath).orElse(from);
+    if (from.endsWith("/")) {
+      return new Selection(from, to.endsWith("/") ? to : to + "/");
+    }
+    return new Selection(
+        from, to.endsWith("/") ? to + from.substring(from.lastIndexOf('/') + 1) : to);
+  }
+
+  boolean isFolder() {
+    return path.endsWith("/");
+  }
+
+  Selection asFolder() {
+    return isFolder() ? this : new Selection(path + "/", target + "/");
+  }
+
+  /** Returns whether {@code part} is this path, or in the folder of this name. */
+  public boolean contains(Selection part) {
+    return part.asFolder().path.startsWith(asFolder().path);
+  }
+
+  /** Removes blanks and a slash at the end, as {@code vault kv get} does. */
+  Selection stripped() {
+    return new Selection(path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""));
+  }
+
+  /** Returns where an item of the snapshot goes, or nothing if it isn't selected. */
+  Optional<String> targetOf(String item) {
+    boolean selected = isFolder() ? item.startsWith(path) : item.equals(path);
+    return selected ? Optional.of(target + item.substring(path.length())) : Optional.empty();
+  }
+}

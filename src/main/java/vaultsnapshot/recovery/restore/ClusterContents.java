@@ -1,0 +1,90 @@
+package vaultsnapshot.recovery.restore;
+
+import com.google.gson.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+
+/**
+ * What people have set up in a cluster, without what every new server has.
+ *
+ * @param names the names of each kind, such as {@code secrets engines}
+ * @param complete whether the token may see everything
+ * @param engineIds the UUIDs of all secrets engines, including those of a new server
+ */
+public record ClusterContents(
+    Map<String, List<String>> names, boolean complete, Set<String> engineIds) {
+  private static final Set<String> DEFAULT_TYPES =
+      Set.of("system", "cubbyhole", "identity", "token", "agent_registry");
+  private static final Set<String> DEFAULT_POLICIES = Set.of("default", "default-ceiling", "root");
+  private static final int MAX_SHOWN = 3;
+
+  static ClusterContents read(VaultSession cluster) throws VaultException, InterruptedException {
+    JsonObject mounts = cluster.read(VaultOperation.MOUNTS).orElseGet(JsonObject::new);
+    JsonObject engines = Json.object(mounts, "secret").orElseGet(JsonObject::new);
+    Set<String> engineIds =
+        engines.asMap().values().stream()
+            .flatMap(engine -> Json.text(engine.getAsJsonObject(), "uuid").stream())
+            .collect(Collectors.toSet());
+    // A development server has an empty engine secret/ from the beginning.
+    if (keys(cluster.read(VaultOperation.DEFAULT_SECRETS)).isEmpty()
+        && engines.get("secret/") instanceof JsonObject secret
+        && secret.toString().contains("\"version\":\"2\"")) {
+      engines.remove("secret/");
+    }
+    Optional<JsonObject> policies = cluster.read(VaultOperation.POLICIES);
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    names.put("secrets engines", ownMounts(engines));
+    names.put("login methods", ownMounts(Json.object(mounts, "auth").orElseGet(JsonObject::new)));
+    names.put(
+        "policies",
+        keys(policies).stream().filter(name -> !DEFAULT_POLICIES.contains(name)).toList());
+    names.put("namespaces", keys(cluster.read(VaultOperation.NAMESPACES)));
+    return new ClusterContents(names, policies.isPresent(), engineIds);
+  }
+
+  /** Returns whether the cluster has only what every new one has. */
+  public boolean isEmpty() {
+    return complete && names.values().stream().allMatch(List::isEmpty);
+  }
+
+  /** Returns some names of each kind. */
+  public String describe() {
+    String known =
+        names.entrySet().stream()
+            .filter(kind -> !kind.getValue().isEmpty())
+            .map(kind -> kind.getKey() + " " + shorten(kind.getValue()))
+            .collect(Collectors.joining("; "));
+    if (known.isEmpty()) {
+      return complete ? "nothing" : "unknown, because your token may not list it";
+    }
+    return known;
+  }
+
+  private static String shorten(List<String> all) {
+    int more = all.size() - MAX_SHOWN;
+    return all.stream().limit(MAX_SHOWN).map(Printable::line).collect(Collectors.joining(", "))
+        + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  private static List<String> ownMounts(JsonObject mounts) {
+    return mounts.entrySet().stream()
+        .filter(mount ->
+            !DEFAULT_TYPES.contains(
+                Json.text(mount.getValue().getAsJsonObject(), "type").orElse("")))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static List<String> keys(Optional<JsonObject> list) {
+    return list.map(data -> Json.texts(data, "keys")).orElse(List.of());
+  }
+}

@@ -1,0 +1,107 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.contents.ServerVersion;
+
+/**
+ * A {@code vault} or {@code bao} program on this machine.
+ *
+ * @param program the absolute path
+ */
+public record InstalledServer(Path program, ServerVersion version) {
+  private static final Pattern VERSION = Pattern.compile("(OpenBao|Vault) v(\\d[^ ,\\n]*)");
+
+  /**
+   * Finds a program that can open a snapshot. It prefers the product that wrote the snapshot.
+   *
+   * @param path the variable {@code PATH}
+   * @param snapshot the server that wrote the snapshot
+   * @throws ExplainedException if there is none. The message says what to install
+   */
+  public static InstalledServer find(String path, ServerVersion snapshot)
+      throws IOException, InterruptedException {
+    if (snapshot.isEnterprise()) {
+      throw new ExplainedException(
+          "The snapshot comes from %s. Only Vault Enterprise can open its snapshots."
+              .formatted(snapshot));
+    }
+    List<InstalledServer> all = findAll(path);
+    Optional<InstalledServer> usable =
+        all.stream()
+            // Vault Enterprise needs a license to start.
+            .filter(
+                server -> !server.version.isEnterprise() && !server.version.isOlderThan(snapshot))
+            .min(Comparator.comparing(server -> server.version.openBao() != snapshot.openBao()));
+    if (usable.isPresent()) {
+      return usable.get();
+    }
+    String found =
+        all.isEmpty()
+            ? "there is no program 'vault' or 'bao' on your PATH"
+            : "%s is %s".formatted(all.getFirst().program, all.getFirst().version);
+    throw new ExplainedException(
+        "The snapshot comes from %s, but %s. Install %s."
+            .formatted(snapshot, found, suitable(snapshot)));
+  }
+
+  private static String suitable(ServerVersion snapshot) {
+    String number = snapshot.number().map(Version::toString).orElse("1.9");
+    return snapshot.openBao()
+        ? "OpenBao %s or later from https://openbao.org/downloads".formatted(number)
+        : "Vault %s or later from https://developer.hashicorp.com/vault/install, or OpenBao from https://openbao.org/downloads"
+            .formatted(number);
+  }
+
+  private static List<InstalledServer> findAll(String path)
+      throws IOException, InterruptedException {
+    List<InstalledServer> servers = new ArrayList<>();
+    for (String name : List.of("bao", "vault")) {
+      Optional<Path> program = findProgram(path, name);
+      if (program.isPresent()) {
+        identify(program.get()).ifPresent(servers::add);
+      }
+    }
+    return servers;
+  }
+
+  /** Returns the first program with this name in the folders of {@code PATH}. */
+  public static Optional<Path> findProgram(String path, String name) {
+    return Stream.of(path.split(":"))
+        .map(folder -> Path.of(folder).resolve(name).toAbsolutePath())
+        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+        .findFirst();
+  }
+
+  /** Returns nothing for another program with the same name. */
+  private static Optional<InstalledServer> identify(Path program)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(program.toString(), "version")
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().keySet().retainAll(Set.of("PATH"));
+    Process process = builder.start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    process.waitFor();
+    Matcher version = VERSION.matcher(output);
+    if (!version.lookingAt()) {
+      return Optional.empty();
+    }
+    Optional<Version> number = Optional.of(Version.parse(version.group(2)));
+    boolean openBao = version.group(1).equals("OpenBao");
+    return Optional.of(new InstalledServer(program, new ServerVersion(openBao, number)));
+  }
+}

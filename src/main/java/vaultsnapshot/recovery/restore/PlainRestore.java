@@ -1,0 +1,23 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+
+/** Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens. */
+public record PlainRestore(RestorePlan plan, Task<InputStream> snapshot, long sizeBytes)
+    implements Replacement {
+  @Override
+  public RewriteReport report() {
+    return new RewriteReport();
+  }
+
+  @Override
+  public void run(Restore restore) throws IOException, InterruptedException {
+    restore.apply(snapshot, sizeBytes, plan.newCluster());
+    if (!plan.mayEndSealed()) {
+      restore.requireActiveNode();
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+
+/** The data that replaces that of a cluster: a snapshot as it is, or rewritten for the cluster. */
+public interface Replacement {
+  /** Names what won't work as it did in the snapshot's cluster. */
+  RewriteReport report();
+
+  /** Replaces the cluster's data, and waits until the cluster has applied it. */
+  void run(Restore restore) throws IOException, InterruptedException;
+}

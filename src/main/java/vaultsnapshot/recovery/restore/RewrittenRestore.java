@@ -1,0 +1,38 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.function.Predicate;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+import vaultsnapshot.recovery.contents.rewrite.RewrittenArchive;
+import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+
+/**
+ * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its own
+ * unseal keys and root tokens.
+ *
+ * @param target a fresh snapshot of the cluster
+ */
+public record RewrittenRestore(
+    RewrittenArchive archive, long sizeBytes, RewriteReport report, OpenSnapshot target)
+    implements Replacement {
+  /**
+   * Rewrites a snapshot, and changes nothing. The parameters are those of {@link SnapshotRewriter}.
+   */
+  public static RewrittenRestore prepare(
+      OpenSnapshot snapshot,
+      OpenSnapshot target,
+      SnapshotRewriter.Purpose purpose,
+      Predicate<String> hasPlugin)
+      throws IOException {
+    SnapshotRewriter rewriter = new SnapshotRewriter(snapshot, target, purpose, hasPlugin);
+    RewrittenArchive archive = rewriter.archive();
+    return new RewrittenRestore(archive, archive.sizeBytes(), rewriter.report(), target);
+  }
+
+  @Override
+  public void run(Restore restore) throws IOException, InterruptedException {
+    restore.apply(archive::open, sizeBytes, false);
+    restore.unseal(target.unsealKeys());
+  }
+}

@@ -1,0 +1,126 @@
+package vaultsnapshot.recovery.restore;
+
+import com.google.gson.JsonObject;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * A server process with a new folder that only its owner can read. A shell watches this program:
+ * when it closes the server or ends in any way, the shell kills the server and deletes the folder.
+ */
+final class ServerProcess implements AutoCloseable {
+  /**
+   * The server stores each snapshot that it receives in TMPDIR, so that is in the folder too.
+   *
+   * <p>The arguments are the server's program and the folder. The first line of standard input is
+   * the configuration. Afterwards, standard input ends only together with this program.
+   */
+  private static final String WATCHER =
+      """
+      trap '' HUP INT TERM
+      umask 077
+      read -r configuration && mkdir "$2" "$2/data" "$2/tmp" || exit
+      printf '%s\\n' "$configuration" >"$2/server.json"
+      TMPDIR="$2/tmp" "$1" server -config="$2/server.json" </dev/null 2>&1 &
+      exec >/dev/null 2>&1
+      read -r end
+      kill -KILL "$!"
+      wait
+      rm -rf "$2"
+      """;
+
+  private static final int LOG_LINES = 5;
+  private static final int CLOSE_TIMEOUT_SECONDS = 20;
+
+  /** On a terminal, Ctrl-C also ends the server, often before it interrupts this program. */
+  private static final Duration INTERRUPT_DELAY = Duration.ofSeconds(3);
+
+  private final Process watcher;
+  private final Thread logReader;
+  private final Deque<String> endOfLog = new ConcurrentLinkedDeque<>();
+
+  private ServerProcess(Process watcher) {
+    this.watcher = watcher;
+    this.logReader = Thread.ofPlatform().daemon().name("server-log").start(this::readLog);
+  }
+
+  /**
+   * Starts a server.
+   *
+   * @param folder doesn't exist yet
+   */
+  static ServerProcess start(Path program, Path folder, JsonObject configuration)
+      throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-c", WATCHER, "sh", program.toString(), folder.toString())
+            .redirectErrorStream(true);
+    // The user's own variables could make the server contact other systems.
+    builder.environment().keySet().retainAll(Set.of("PATH"));
+    ServerProcess server = new ServerProcess(builder.start());
+    OutputStream input = server.watcher.getOutputStream();
+    input.write((configuration + "\n").getBytes(StandardCharsets.UTF_8));
+    input.flush();
+    return server;
+  }
+
+  private void readLog() {
+    try (BufferedReader log = watcher.inputReader(StandardCharsets.UTF_8)) {
+      for (String line = log.readLine(); line != null; line = log.readLine()) {
+        endOfLog.add(line);
+        if (endOfLog.size() > LOG_LINES) {
+          endOfLog.remove();
+        }
+      }
+    } catch (IOException closed) {
+      // The server has ended.
+    }
+  }
+
+  /** Returns the last lines of the log. */
+  String endOfLog() {
+    return String.join("\n", endOfLog);
+  }
+
+  /**
+   * Throws an exception if the server has ended.
+   *
+   * @throws InterruptedException if it ended because of Ctrl-C
+   */
+  void requireRunning() throws ExplainedException, InterruptedException {
+    if (!logReader.isAlive()) {
+      Thread.sleep(INTERRUPT_DELAY);
+      throw new ExplainedException("The temporary server ended. Its last messages:\n" + endOfLog());
+    }
+  }
+
+  /** Waits until the server ends. */
+  void awaitEnd() throws InterruptedException {
+    logReader.join();
+  }
+
+  /** Kills the server and deletes its folder, also if the current thread is interrupted. */
+  @Override
+  public void close() {
+    boolean interrupted = Thread.interrupted();
+    try {
+      watcher.getOutputStream().close();
+      watcher.waitFor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (IOException alreadyClosed) {
+      // The shell has ended, so the folder is gone.
+    } catch (InterruptedException again) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package vaultsnapshot.recovery.restore;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** The environment variables that make {@code vault} and {@code bao} use a temporary server. */
+public final class ServerVariables {
+  /** All variables of {@code vault} and {@code bao}, except those that only format the output. */
+  private static final Pattern CONNECTION =
+      Pattern.compile("(VAULT|BAO)_(?!(FORMAT|DETAILED|CLI_NO_COLOR)$).*");
+
+  private final Map<String, String> variables;
+
+  public ServerVariables(TemporaryServer server) {
+    String address = server.address().toString();
+    String token = server.token().value();
+    variables =
+        Map.of(
+            "VAULT_ADDR", address, "VAULT_TOKEN", token, "BAO_ADDR", address, "BAO_TOKEN", token);
+  }
+
+  /** Returns the user's variables without those of the user's own cluster. */
+  public Map<String, String> replaceIn(Map<String, String> own) {
+    Map<String, String> all = new HashMap<>(own);
+    all.keySet().removeIf(name -> CONNECTION.matcher(name).matches());
+    all.putAll(variables);
+    // Unlike vault and bao, curl also uses a proxy for this machine.
+    String direct = own.getOrDefault("no_proxy", own.getOrDefault("NO_PROXY", ""));
+    for (String name : Set.of("NO_PROXY", "no_proxy")) {
+      all.put(name, direct + ",127.0.0.1");
+    }
+    return all;
+  }
+
+  /** Returns the commands that set the variables in the user's shell. */
+  public String exports(Map<String, String> own) {
+    Set<String> unset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
+    own.keySet().stream().filter(name -> CONNECTION.matcher(name).matches()).forEach(unset::add);
+    unset.removeAll(variables.keySet());
+    return """
+      export VAULT_ADDR=%s VAULT_TOKEN=%s
+      export BAO_ADDR=$VAULT_ADDR BAO_TOKEN=$VAULT_TOKEN
+      unset %s\
+    """
+        .formatted(
+            variables.get("VAULT_ADDR"), variables.get("VAULT_TOKEN"), String.join(" ", unset));
+  }
+}

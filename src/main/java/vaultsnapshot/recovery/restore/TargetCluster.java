@@ -1,0 +1,164 @@
+package vaultsnapshot.recovery.restore;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.RaftPeer;
+import vaultsnapshot.core.vault.SnapshotDownload;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.recovery.contents.Seal;
+import vaultsnapshot.recovery.contents.SnapshotOrigin;
+
+/**
+ * The cluster whose data a restore replaces.
+ *
+ * @param node the active node, with the address that reaches it from here
+ * @param addresses the nodes' own addresses for clients. The active node's is the last
+ * @param raftAddresses the host and port of each node for traffic between nodes
+ * @param hostNames the names that people may use for the cluster, the best one first
+ */
+public record TargetCluster(
+    ActiveNode node,
+    List<URI> addresses,
+    Set<String> raftAddresses,
+    List<String> hostNames,
+    ClusterContents contents,
+    Seal seal,
+    boolean openBao,
+    PluginCatalog plugins) {
+  /** Reads what a restore would replace. */
+  public static TargetCluster read(VaultSession cluster) throws IOException, InterruptedException {
+    ActiveNode node = cluster.node();
+    List<RaftPeer> peers = cluster.raft().peers();
+    List<URI> addresses = addresses(cluster, peers);
+    SnapshotOrigin origin = readOrigin(cluster);
+    return new TargetCluster(
+        node,
+        addresses,
+        peers.stream().map(RaftPeer::address).collect(Collectors.toSet()),
+        hostNames(cluster, addresses),
+        ClusterContents.read(cluster),
+        origin.seal(),
+        origin.isOpenBao(),
+        new PluginCatalog(cluster));
+  }
+
+  /**
+   * Returns the active node's own address. Through a tunnel, it differs from {@code VAULT_ADDR}.
+   */
+  public URI address() {
+    return addresses.getLast();
+  }
+
+  /** Returns the name of the product's command line, for printed commands. */
+  public String program() {
+    return openBao ? "bao" : "vault";
+  }
+
+  /**
+   * Checks that the cluster is new, because a restore with {@code --new-cluster} takes no backup.
+   *
+   * @throws InvalidInputException if the cluster is in use
+   */
+  public void requireNew() throws InvalidInputException {
+    if (addresses.size() > 1) {
+      throw notNew(
+          "belongs to a cluster of %s nodes. Initialise one node with an empty data directory and restore into it. Then let the other nodes join"
+              .formatted(addresses.size()));
+    }
+    if (!contents.complete()) {
+      throw notNew(
+          "may be in use, because your token can't list its policies. Use the root token that 'vault operator init' printed");
+    }
+    if (!contents.isEmpty()) {
+      throw notNew(
+          "isn't new, and --new-cluster takes no backup. It has %s. Check VAULT_ADDR. To replace this cluster, leave out --new-cluster"
+              .formatted(contents.describe()));
+    }
+  }
+
+  InvalidInputException notNew(String reason) {
+    return new InvalidInputException(
+        "--new-cluster", address() + " " + reason + ". The cluster was not changed.");
+  }
+
+  /**
+   * Reads the seal from the beginning of a new snapshot, because Vault's API doesn't show its key.
+   */
+  private static SnapshotOrigin readOrigin(VaultSession cluster)
+      throws IOException, InterruptedException {
+    try (SnapshotDownload snapshot = cluster.download()) {
+      return SnapshotOrigin.readBeginning(snapshot);
+    }
+  }
+
+  private static List<String> hostNames(VaultSession cluster, List<URI> addresses) {
+    boolean local = VaultAddressParser.isLoopback(addresses.getLast());
+    return Stream.of(
+            List.of(cluster.node().address()), addresses.reversed(), cluster.vault().addresses())
+        .flatMap(List::stream)
+        // Through a tunnel, VAULT_ADDR is this machine, which says nothing about the cluster.
+        .filter(address -> local || !VaultAddressParser.isLoopback(address))
+        .map(VaultAddressParser::host)
+        .distinct()
+        .toList();
+  }
+
+  private static List<URI> addresses(VaultSession cluster, List<RaftPeer> peers)
+      throws VaultException, InterruptedException {
+    URI reached = cluster.node().address();
+    URI active =
+        cluster
+            .vault()
+            .system()
+            .leaderAddress(reached)
+            .flatMap(TargetCluster::parse)
+            // Some servers keep the example 127.0.0.1 in their configuration.
+            .filter(own ->
+                VaultAddressParser.isLoopback(reached) || !VaultAddressParser.isLoopback(own))
+            .orElse(reached);
+    Map<String, URI> known = new HashMap<>();
+    JsonObject nodes = cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new);
+    for (JsonObject node : Json.objects(nodes, "nodes")) {
+      Optional<String> raft = address(node, "cluster_address").map(URI::getRawAuthority);
+      address(node, "api_address").ifPresent(api -> raft.ifPresent(own -> known.put(own, api)));
+    }
+    Stream<URI> standbys =
+        peers.stream()
+            .filter(peer -> !peer.leader())
+            .map(peer -> known.computeIfAbsent(peer.address(), _ -> withHostOf(peer, active)));
+    return Stream.concat(standbys, Stream.of(active)).toList();
+  }
+
+  private static Optional<URI> address(JsonObject node, String name) {
+    return Json.text(node, name).flatMap(TargetCluster::parse);
+  }
+
+  /** The listeners of a cluster usually have the same port. */
+  private static URI withHostOf(RaftPeer peer, URI active) {
+    String port = active.getRawAuthority().substring(VaultAddressParser.host(active).length());
+    return URI.create(active.getScheme() + "://" + peer.address().replaceFirst(":\\d+$", port));
+  }
+
+  private static Optional<URI> parse(String address) {
+    try {
+      return Optional.of(new URI(address)).filter(uri -> uri.getRawAuthority() != null);
+    } catch (URISyntaxException invalid) {
+      return Optional.empty();
+    }
+  }
+}

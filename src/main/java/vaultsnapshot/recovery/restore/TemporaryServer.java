@@ -1,0 +1,213 @@
+package vaultsnapshot.recovery.restore;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.SnapshotDownload;
+import vaultsnapshot.core.vault.SystemApi.InitialKeys;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+
+/**
+ * A server on this machine that contains a snapshot and contacts no other system. Closing it ends
+ * its process and deletes its data.
+ */
+public final class TemporaryServer implements AutoCloseable {
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
+  /** While OpenBao 2.7 loads a snapshot, it needs 3.2 times the snapshot's size. */
+  private static final double DISK_SPACE_FACTOR = 3.5;
+
+  private static final double MB = 1_000_000;
+
+  private final Path folder;
+
+  private final ServerProcess process;
+  private final InitialKeys keys;
+  private final VaultSession session;
+
+  private TemporaryServer(
+      Path folder, ServerProcess process, InitialKeys keys, VaultSession session) {
+    this.folder = folder;
+
+    this.process = process;
+    this.keys = keys;
+    this.session = session;
+  }
+
+  /**
+   * Starts an empty server.
+   *
+   * @param folder where the server gets a folder for its data
+   */
+  public static TemporaryServer start(InstalledServer server, Path folder)
+      throws IOException, InterruptedException {
+    List<Integer> ports = findFreePorts();
+    URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
+    Path ownFolder = folder.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
+    // Other users can see the folder's name, but can't read the configuration.
+    String name = UUID.randomUUID().toString();
+    JsonObject configuration = configuration(ownFolder, ports, server.version().openBao());
+    configuration.addProperty("cluster_name", name);
+    ServerProcess process = ServerProcess.start(server.program(), ownFolder, configuration);
+    Instant deadline = Instant.now().plus(START_TIMEOUT);
+    // The user's own variables, such as a proxy, are for the real cluster.
+    Environment addressOnly =
+        new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
+    VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
+    try {
+      await(process, () -> vault.system().sealStatus(address).sealed());
+      InitialKeys keys = vault.system().initialize(address);
+      vault.system().unseal(address, keys.unsealKey());
+      await(process, () -> vault.findActiveNode().address().equals(address));
+      // Another user's program can take the port before the server does.
+      if (!vault.system().sealStatus(address).clusterName().equals(name)) {
+        throw new ExplainedException(
+            "Another server answers at %s, so the snapshot wasn't sent. Run the command again."
+                .formatted(address));
+      }
+      VaultSession session = vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken()));
+      return new TemporaryServer(folder, process, keys, session);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      vault.close();
+      process.close();
+      throw failure;
+    }
+  }
+
+  private static List<Integer> findFreePorts() throws IOException {
+    InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+    try (ServerSocket first = new ServerSocket(0, 1, loopback);
+        ServerSocket second = new ServerSocket(0, 1, loopback)) {
+      return List.of(first.getLocalPort(), second.getLocalPort());
+    }
+  }
+
+  private static JsonObject configuration(Path folder, List<Integer> ports, boolean openBao) {
+    String clients = "127.0.0.1:" + ports.getFirst();
+    String nodes = "127.0.0.1:" + ports.getLast();
+    JsonObject raft =
+        Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
+    JsonObject listener =
+        Json.of("address", clients, "cluster_address", nodes, "tls_disable", true);
+    // By default, servers stop reading a snapshot after 30 s.
+    listener.addProperty("http_read_timeout", "24h");
+    JsonObject json =
+        Json.of("storage", Json.of("raft", raft), "listener", List.of(Json.of("tcp", listener)));
+    json.addProperty("api_addr", "http://" + clients);
+    json.addProperty("cluster_addr", "https://" + nodes);
+    json.addProperty("default_max_request_duration", "24h");
+    json.addProperty("log_level", "error");
+    json.addProperty("ui", true);
+    if (!openBao) {
+      // Vault needs a permission to lock memory. OpenBao never does.
+      json.addProperty("disable_mlock", true);
+    }
+    return json;
+  }
+
+  private static void await(ServerProcess process, Task<Boolean> ready)
+      throws IOException, InterruptedException {
+    Task<Boolean> runningAndReady =
+        () -> {
+          process.requireRunning();
+          return ready.run();
+        };
+    if (!Polling.until(START_TIMEOUT, runningAndReady)) {
+      throw new ExplainedException(
+          "The temporary server isn't ready after %d s. Its last messages:\n%s"
+              .formatted(START_TIMEOUT.toSeconds(), process.endOfLog()));
+    }
+  }
+
+  /** Loads a snapshot, without what needs other systems, and returns what that is. */
+  public RewriteReport load(OpenSnapshot snapshot, Instant deadline)
+      throws IOException, InterruptedException {
+    VaultSession cluster = session.until(deadline);
+    try (OpenSnapshot own = openOwn(cluster)) {
+      RewrittenRestore rewritten =
+          RewrittenRestore.prepare(snapshot, own, SnapshotRewriter.Purpose.ISOLATED, _ -> true);
+      requireSpace(rewritten.sizeBytes());
+      try {
+        rewritten.run(new Restore(cluster, TargetCluster.read(cluster), _ -> {}));
+        return rewritten.report();
+      } catch (ExplainedException failure) {
+        process.requireRunning();
+        // The failure's own message says what to do with a cluster.
+        throw new ExplainedException(
+            "The temporary server couldn't load the snapshot. Its last messages:\n"
+                + process.endOfLog(),
+            failure);
+      }
+    }
+  }
+
+  private void requireSpace(long snapshotBytes) throws IOException {
+    double needed = snapshotBytes * DISK_SPACE_FACTOR;
+    long usable = folder.toFile().getUsableSpace();
+    if (usable < needed) {
+      throw new ExplainedException(
+          "%s is too small: the temporary server needs %,.0f MB there, but only %,.0f MB are free. Set TMPDIR to another folder."
+              .formatted(folder, needed / MB, usable / MB));
+    }
+  }
+
+  private OpenSnapshot openOwn(VaultSession cluster) throws IOException, InterruptedException {
+    byte[] empty;
+    try (SnapshotDownload download = cluster.download()) {
+      empty = download.readAllBytes();
+    }
+    byte[] key = Base64.getDecoder().decode(keys.unsealKey().value());
+    return new SealedSnapshot(() -> new ByteArrayInputStream(empty)).unseal(List.of(key));
+  }
+
+  /** Returns the address for clients on this machine. */
+  public URI address() {
+    return session.node().address();
+  }
+
+  /** Returns a root token. */
+  public Secret token() {
+    return keys.rootToken();
+  }
+
+  /** Returns whether the server's program includes a web page. */
+  public boolean hasWebPage(Instant deadline) throws IOException, InterruptedException {
+    return session.vault().until(deadline).hasWebPage(address());
+  }
+
+  /** Waits until the server ends by itself, which it only does after an error. */
+  public void awaitEnd() throws IOException, InterruptedException {
+    process.awaitEnd();
+    process.requireRunning();
+  }
+
+  @Override
+  public void close() {
+    session.vault().close();
+    process.close();
+  }
+}

@@ -1,5 +1,0 @@
-/** Restores a cluster from a snapshot. */
-@NullMarked
-package vaultsnapshot.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Uploads, reads and lists objects, and explains S3's errors. An upload becomes visible only when
- * it is committed, and nothing is overwritten or deleted.
- */
-@NullMarked
-package vaultsnapshot.s3;
-
-import org.jspecify.annotations.NullMarked;

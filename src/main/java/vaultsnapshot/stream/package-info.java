@@ -1,5 +1,0 @@
-/** Helpers for streams that are too large for memory. */
-@NullMarked
-package vaultsnapshot.stream;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs work that can block: until a deadline, or several calls at a time. */
-@NullMarked
-package vaultsnapshot.tasks;
-
-import org.jspecify.annotations.NullMarked;

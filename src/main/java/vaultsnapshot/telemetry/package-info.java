@@ -1,5 +1,0 @@
-/** Log lines and metrics. */
-@NullMarked
-package vaultsnapshot.telemetry;
-
-import org.jspecify.annotations.NullMarked;

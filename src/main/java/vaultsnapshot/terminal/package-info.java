@@ -1,5 +1,0 @@
-/** Asks questions and shows texts and progress on the user's terminal. */
-@NullMarked
-package vaultsnapshot.terminal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads and writes JSON, and makes texts safe to print. */
-@NullMarked
-package vaultsnapshot.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Sends requests to Vault and explains its errors. Tokens are sent only to trusted hosts, and only
- * over TLS.
- */
-@NullMarked
-package vaultsnapshot.vault.http;
-
-import org.jspecify.annotations.NullMarked;

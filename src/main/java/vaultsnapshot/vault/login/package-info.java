@@ -1,5 +1,0 @@
-/** Logs in to Vault with any of the supported auth methods. */
-@NullMarked
-package vaultsnapshot.vault.login;
-
-import org.jspecify.annotations.NullMarked;

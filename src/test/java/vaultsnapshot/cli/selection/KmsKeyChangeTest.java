@@ -1,0 +1,35 @@
+package vaultsnapshot.cli.selection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
+
+final class KmsKeyChangeTest {
+  @Test
+  void forgeriesWithOldNamesDontVouchForEachOther() {
+    ListedSnapshot today = snapshot("09T06", "09T06");
+    ListedSnapshot yesterday = snapshot("08T06", "08T06");
+    ListedSnapshot forged = snapshot("02T00", "09T08");
+    ListedSnapshot alsoForged = snapshot("01T00", "09T07");
+
+    assertThat(
+            KmsKeyChange.earlier(
+                List.of(today, yesterday, forged, alsoForged),
+                "s3://bucket/" + forged.name().key()))
+        .containsExactly(alsoForged, yesterday);
+  }
+
+  private static ListedSnapshot snapshot(String named, String stored) {
+    return new ListedSnapshot(
+        new SnapshotName("prod", time(named), Optional.empty()), time(stored), 1, "STANDARD", true);
+  }
+
+  private static Instant time(String dayAndHour) {
+    return Instant.parse("2026-12-" + dayAndHour + ":00:00Z");
+  }
+}

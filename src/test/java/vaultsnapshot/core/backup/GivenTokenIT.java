@@ -1,0 +1,161 @@
+package vaultsnapshot.core.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.lambda.check.SetupReport;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+
+/** Tokens and a wrapped secret_id that people store in the secret. */
+final class GivenTokenIT {
+  private static final BackupRequest EVENT = BackupFixture.scheduled("2026-11-22T02:00:00Z");
+
+  private static LocalCluster cluster;
+
+  @TempDir private Path temporary;
+  @AutoClose private BackupFixture backup;
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(1);
+    new BaoSetup(cluster.admin()).snapshotPolicy();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void create() {
+    backup = new BackupFixture(1, temporary);
+    backup.secret().addProperty("ca_cert", cluster.ca().pem());
+    backup.with("VAULT_ADDR", cluster.vaultAddress());
+  }
+
+  @Test
+  void periodicTokenIsRenewedAtEachRun() throws Exception {
+    String token = use("{'period':'768h','policies':['snapshot']}");
+    assertThat(lookUp(token).has("last_renewal_time")).isFalse();
+
+    backup.run(EVENT);
+
+    assertThat(lookUp(token).has("last_renewal_time")).isTrue();
+    SetupReport check = backup.check(EVENT);
+    assertThat(check.passed()).isTrue();
+    assertThat(check.toJson()).doesNotContain("backups stop").contains("Each run renews it");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'ttl':'768h','policies':['snapshot']}",
+        "{'ttl':'768h','policies':['snapshot'],'renewable':false}",
+        "{'ttl':'768h','policies':['snapshot'],'type':'batch'}",
+        "{'period':'768h','policies':['snapshot'],'no_default_policy':true}"
+      })
+  void checkWarnsAboutATokenThatWillExpire(String settings) throws Exception {
+    use(settings);
+    SetupReport check = backup.check(EVENT);
+    assertThat(check.passed()).as(check.toJson()).isTrue();
+    assertThat(check.checks())
+        .filteredOn(found -> found.result() == SetupReport.Result.WARNING)
+        .extracting(SetupReport.Check::finding)
+        .anyMatch(finding -> finding.matches(".*backups stop( when it expires)?\\..*"));
+  }
+
+  @Test
+  void checkDoesNotUseUpATokenWithLimitedUses() throws Exception {
+    String token = use("{'num_uses':2,'policies':['snapshot']}");
+    SetupReport check = backup.check(EVENT);
+    assertThat(check.passed()).isFalse();
+    assertThat(check.toJson()).contains("works for only a few more requests");
+    assertThat(lookUp(token)).isNotNull();
+  }
+
+  /** Vault answers that such a token is invalid, as soon as it is used. */
+  @Test
+  void loginForOneRequestIsExplained() throws Exception {
+    BaoSetup setup = new BaoSetup(cluster.admin());
+    setup.enableAuth("approle", "limited");
+    BaoSetup.AppRole role =
+        setup.appRole(
+            "limited", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of("token_num_uses", 1));
+    use(Map.of("role_id", role.roleId(), "secret_id", role.secretId(), "mount", "limited"));
+    SetupReport check = backup.check(EVENT);
+    assertThat(check.passed()).isFalse();
+    assertThat(check.toJson())
+        .contains("Set token_num_uses=0", "The token was revoked")
+        .doesNotContain("expired");
+    assertThat(backup.run(EVENT).run().tokenRevoked()).isEmpty();
+  }
+
+  @Test
+  void wrappedTokenIsExplainedAndNotUsedUp() throws IOException {
+    String token = cluster.admin().wrapped("auth/token/create", json("{'policies':['snapshot']}"));
+    use(Map.of("token", token));
+    assertThat(backup.failure(EVENT)).hasMessageContaining("Run 'vault unwrap' with it");
+    assertThat(api(token).post("sys/wrapping/unwrap").auth()).isNotNull();
+  }
+
+  @Test
+  void wrappedSecretIdIsExplained() {
+    BaoSetup setup = new BaoSetup(cluster.admin());
+    setup.enableAuth("approle", "approle");
+    BaoSetup.AppRole role =
+        setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    String wrapped =
+        cluster.admin().wrapped("auth/approle/role/backup/secret-id", new JsonObject());
+    use(Map.of("role_id", role.roleId(), "secret_id", wrapped));
+    assertThat(backup.failure(EVENT))
+        .hasMessageContaining("Run 'vault unwrap' with it")
+        .hasMessageNotContaining(wrapped);
+  }
+
+  /** Creates a token and stores it in the secret. */
+  private String use(String settings) {
+    String token =
+        cluster
+            .admin()
+            .post("auth/token/create", json(settings))
+            .auth()
+            .get("client_token")
+            .getAsString();
+    use(Map.of("token", token));
+    return token;
+  }
+
+  private void use(Map<String, String> login) {
+    backup.secret().remove("role_id");
+    backup.secret().remove("secret_id");
+    login.forEach(backup.secret()::addProperty);
+  }
+
+  private static JsonObject lookUp(String token) {
+    return api(token).get("auth/token/lookup-self").data();
+  }
+
+  private static BaoApi api(String token) {
+    return cluster.leader().api().withToken(token);
+  }
+
+  private static JsonObject json(String text) {
+    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
+  }
+}

@@ -1,0 +1,237 @@
+package vaultsnapshot.core.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.backup.BackupFixture;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+final class RetentionTaggerTest {
+  private static final String NOW = "2026-11-22T02:00:00Z";
+  private static final String NOW_KEY = "prod/20261122T020000Z.snap";
+
+  /** An hourly snapshot, between two others. */
+  private static final String OLD = "prod/20260801T030000Z.snap";
+
+  @TempDir private Path temporary;
+  @AutoClose private BackupFixture backup;
+  private FakeBucket bucket;
+  private FakeVault vault;
+
+  @BeforeEach
+  void start() {
+    backup = new BackupFixture(100, temporary);
+    bucket = backup.bucket();
+    vault = backup.vault();
+    vault.serveSnapshot(SyntheticSnapshot.small(100));
+    put("prod/20260801T020000Z.snap");
+    put("prod/20260801T040000Z.snap");
+  }
+
+  @Test
+  void snapshotsAndReceiptsAreTaggedWhenTheirDaysAreOver() throws Exception {
+    putDays("18", "19", "20", "21");
+    for (String hour : List.of("03", "04")) {
+      put("prod/20261119T" + hour + "0000Z.snap");
+      bucket.put("prod/20261119T" + hour + "0000Z.json", new byte[] {1}, Map.of());
+    }
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(expiring())
+        .containsExactly(
+            "prod/20261119T030000Z.json",
+            "prod/20261119T030000Z.snap",
+            "prod/20261119T040000Z.json",
+            "prod/20261119T040000Z.snap");
+    assertThat(backup.log()).contains("\"message\":\"Old snapshots tagged", "\"count\":2");
+    int requests = bucket.requests("PUT .*tagging.*").size();
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(bucket.requests("PUT .*tagging.*")).as("not tagged again").hasSize(requests);
+  }
+
+  /** The function has no RETENTION_DAYS in the template of an earlier version. */
+  @Test
+  void nothingExpiresIfTheDaysOfYesterdayAreUnknown() throws Exception {
+    put(OLD);
+    putDays("18", "19", "20");
+    bucket.put(keyOf("2026-11-21"), new byte[] {1}, Map.of());
+    assertThat(backup.run(BackupFixture.scheduled(NOW)).status()).isEqualTo(ReceiptStatus.STORED);
+    assertThat(expiring()).isEmpty();
+    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("")))).tagDue();
+    assertThat(expiring()).isEmpty();
+    backup.run(BackupFixture.scheduled("2026-11-23T02:00:00Z"));
+    assertThat(expiring()).containsExactly(OLD);
+  }
+
+  /** The command line doesn't know RetentionDays, and some people take all backups with it. */
+  @Test
+  void manualSnapshotsExpireWithoutRetentionDays() throws Exception {
+    putDays("18", "19", "20");
+    for (String name :
+        List.of(
+            "0801T050000Z-before-restore",
+            "0802T050000Z-a",
+            "0901T050000Z-a",
+            "1118T050000Z-a",
+            "1119T050000Z-a",
+            "1120T050000Z-a")) {
+      put("prod/2026" + name + ".snap");
+    }
+    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("")))).tagDue();
+    assertThat(expiring()).containsExactly("prod/20260802T050000Z-a.snap");
+  }
+
+  @Test
+  void manualSnapshotsShowTheDaysAfterTheScheduleHasEnded() throws Exception {
+    put(OLD);
+    for (String day : List.of("10", "11", "12")) {
+      bucket.put(keyOf("2026-11-" + day), new byte[] {1}, Map.of());
+    }
+    put("prod/20261119T020000Z-a.snap");
+    put("prod/20261121T020000Z-a.snap");
+    new RetentionTagger(new SnapshotCatalog(bucket.bucket(FakeBucket.settings("2,14,60,400"))))
+        .tagDue();
+    assertThat(expiring()).contains(OLD);
+  }
+
+  @Test
+  void changeOfTheClusterIsReported() throws Exception {
+    bucket.put(
+        keyOf("2026-11-21"),
+        new byte[] {1},
+        Map.of("cluster-id", "another", "raft-applied-index", "5000"));
+    Receipt first = backup.run(BackupFixture.scheduled(NOW));
+    assertThat(first.previousKey()).contains(keyOf("2026-11-21"));
+    assertThat(first.clusterChange().orElseThrow()).contains("changed from another to");
+    assertThat(backup.log()).contains("The cluster has changed", keyOf("2026-11-21"));
+    assertThat(bucket.metadata(NOW_KEY)).containsKey("cluster-change");
+    assertThat(backup.run(BackupFixture.scheduled("2026-11-22T03:00:00Z")).clusterChange())
+        .isEmpty();
+  }
+
+  /** After a restore of an older snapshot, a new cluster has the same ID. */
+  @Test
+  void lowerRaftIndexIsAClusterChange() throws Exception {
+    bucket.put(
+        keyOf("2026-11-21"),
+        new byte[] {1},
+        Map.of("cluster-id", FakeVault.CLUSTER_ID, "raft-applied-index", "5000"));
+    Receipt receipt = backup.run(BackupFixture.scheduled(NOW));
+    assertThat(receipt.clusterChange().orElseThrow())
+        .isEqualTo("The Raft index decreased from 5000 to 100");
+  }
+
+  /** Only the backup before a restore contains the data that the restore replaced. */
+  @Test
+  void manualSnapshotsStayFor90DaysAndThoseBeforeARestoreLonger() throws Exception {
+    putDays("18", "19", "20", "21");
+    for (String label : List.of("a", "before-restore", "c", "d", "e")) {
+      put("prod/20260801T020000Z-" + label + ".snap");
+    }
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(expiring()).containsExactly("prod/20260801T020000Z-a.snap");
+    assertThat(bucket.tags("prod/20260801T020000Z-a.snap")).containsEntry("retention", "manual");
+  }
+
+  /** All these snapshots are older than their days. */
+  @ParameterizedTest
+  @CsvSource({
+    "kept, kept",
+    "until-2026-11-22, until-2026-11-22",
+    "until-2026-11-21, hourly",
+    "monthly, monthly",
+    "weekly, hourly",
+    "until-sunday, until-sunday"
+  })
+  void tagsOfPeopleAndEarlierVersionsStayValid(String before, String after) throws Exception {
+    put(OLD);
+    putDays("18", "19", "20", "21");
+    bucket.tag(OLD, Map.of("retention", before));
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(bucket.tags(OLD)).containsEntry("retention", after);
+  }
+
+  @Test
+  void backupSucceedsIfTaggingFails() throws Exception {
+    put(OLD);
+    putDays("19", "20", "21");
+    bucket.refusing(9, "PUT .*snap \\[tagging\\]", 403, "AccessDenied");
+    assertThat(backup.run(BackupFixture.scheduled(NOW)).status()).isEqualTo(ReceiptStatus.STORED);
+    assertThat(backup.log()).contains("Not all old snapshots could be tagged", "PutObjectTagging");
+  }
+
+  @Test
+  void oneRefusedObjectDoesNotStopTheOthers() throws Exception {
+    putDays("18", "19", "20", "21");
+    for (int minute = 10; minute < 14; minute++) {
+      put("prod/20261118T03" + minute + "00Z.snap");
+    }
+    bucket
+        .refusing(99, "HEAD .*20261118T031000Z.snap \\[\\]", 400, "KMS.DisabledException")
+        .refusing(99, "PUT .*20261118T031100Z.json \\[tagging\\]", 405, "MethodNotAllowed")
+        .refusing(99, "PUT .*20261118T031200Z.snap \\[tagging\\]", 500, "InternalError");
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(backup.log()).contains("Not all old snapshots could be tagged");
+    assertThat(expiring())
+        .containsExactly("prod/20261118T031100Z.snap", "prod/20261118T031300Z.snap");
+  }
+
+  /** Vault can write its own audit log into this folder. */
+  @Test
+  void onlyOlderRecordsOfTheAuditExpire() throws Exception {
+    List<String> records =
+        List.of("19700101", "20261119", "20261120", "20261121").stream()
+            .map(day -> "prod/audit/" + day + "T000000Z-000.json")
+            .toList();
+    records.forEach(this::put);
+    List.of("prod/audit/20261119.log", "prod/audit/20261119T000000Z.json").forEach(this::put);
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(expiring()).isEqualTo(records.subList(1, 3));
+  }
+
+  /** They come from a computer with a wrong clock, or were copied. */
+  @Test
+  void snapshotsWithNamesInTheFutureDontSupersedeOthers() throws Exception {
+    putDays("19", "20", "21");
+    for (String year : List.of("2097", "2098", "2099")) {
+      put(keyOf(year + "-12-31"));
+      bucket.storedAt(keyOf(year + "-12-31"), Instant.parse(NOW));
+    }
+    Receipt receipt = backup.run(BackupFixture.scheduled(NOW));
+    assertThat(receipt.previousKey()).contains(keyOf("2026-11-21"));
+    assertThat(expiring()).isEmpty();
+    assertThat(
+            new NewestSnapshot(bucket.catalog(), _ -> {}).find(Instant.MAX).map(SnapshotName::key))
+        .contains(NOW_KEY);
+  }
+
+  private List<String> expiring() {
+    return bucket.keys().stream()
+        .filter(key -> Tier.isTag(bucket.tags(key).getOrDefault("retention", "")))
+        .toList();
+  }
+
+  private void putDays(String... daysOfNovember) {
+    for (String day : daysOfNovember) {
+      put(keyOf("2026-11-" + day));
+    }
+  }
+
+  private void put(String key) {
+    bucket.put(key, new byte[] {1}, Map.of("retention-days", "2,14,60,400"));
+  }
+
+  private static String keyOf(String date) {
+    return "prod/" + date.replace("-", "") + "T020000Z.snap";
+  }
+}

@@ -1,0 +1,192 @@
+package vaultsnapshot.core.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Plays months and years of backups. {@link BackupHistory} checks each deletion. */
+final class RetentionTest {
+  private static final String DEFAULT = "2,14,60,400";
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Duration DAY = Duration.ofDays(1);
+
+  /** One for each schedule. The system property {@code samples} adds more, as in other tests. */
+  static IntStream seeds() {
+    return IntStream.range(0, Math.max(5, Integer.getInteger("samples", 0) / 1_000));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      value = {"1,30,1,1 30", "2,90,60,400 90", "2,14,60,400 14", "50,1,1,1 50"})
+  void everyDayHasASnapshot(String days, int expected) throws Exception {
+    BackupHistory history = new BackupHistory(0, days);
+    history.backUp(Duration.ofHours(8), 120);
+    assertThat(history.daysInARow()).isBetween(expected, expected + 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      value = {"2,14,60,400 1,30,1,1", "1,30,1,1 2,14,60,400"})
+  void changedDaysDeleteNothingThatTheyPromise(String before, String after) throws Exception {
+    BackupHistory history = new BackupHistory(0, before);
+    history.backUp(DAY, 100);
+    int days = history.daysInARow();
+    history.setDays(after);
+    history.backUp(DAY, 5);
+    assertThat(history.daysInARow()).isGreaterThanOrEqualTo(Math.min(days, 14));
+    history.backUp(DAY, 60);
+  }
+
+  @Test
+  void mistakeCanBeCorrectedForADay() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(HOUR, 30);
+    history.setDays("1,1,1,1");
+    history.backUp(HOUR, 1);
+    history.setDays(DEFAULT);
+    history.backUp(HOUR, 1);
+    assertThat(history.daysInARow()).isEqualTo(14);
+    history.setDays("1,1,1,1");
+    history.backUp(HOUR, 3);
+    assertThat(history.daysInARow()).isLessThan(4);
+  }
+
+  /** The audit advises to add missing rules. */
+  @Test
+  void missingRuleCanBeAddedLater() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    Map<String, Integer> rules = history.bucket.rules;
+    history.bucket.rules = Map.of("manual", 90);
+    history.backUp(DAY, 200);
+    assertThat(history.bucket.keys()).hasSize(200);
+    history.bucket.rules = rules;
+    history.backUp(DAY, 3);
+    assertThat(history.bucket.keys()).hasSizeBetween(20, 40);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"53", "60", "90", "600"})
+  void lastSnapshotBeforeAPauseStays(int days) throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(DAY, 45);
+    String last = history.all.lastKey();
+    history.pass(Duration.ofDays(days));
+    assertThat(history.bucket.keys()).as("nothing expires without backups").contains(last);
+    history.backUp(DAY, 300);
+    assertThat(history.bucket.keys()).contains(last);
+    history.backUp(DAY, 150);
+    assertThat(history.bucket.keys()).doesNotContain(last);
+  }
+
+  @Test
+  void dailyBackupInAZoneWithSummerTimeIsDaily() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    List<String> keys = new ArrayList<>();
+    for (LocalDate day = LocalDate.of(2026, 3, 20);
+        day.getDayOfYear() < 96;
+        day = day.plusDays(1)) {
+      Instant time = day.atTime(LocalTime.of(1, 30)).atZone(ZoneId.of("Europe/Berlin")).toInstant();
+      history.pass(Duration.between(history.now, time));
+      keys.add(history.backUp(time, Optional.empty()));
+    }
+    assertThat(history.bucket.keys()).containsAll(keys.subList(keys.size() - 14, keys.size()));
+  }
+
+  @Test
+  void bothSidesOfAClusterChangeStay() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(HOUR, 20);
+    String last = history.all.lastKey();
+    history.changeCluster();
+    String first = history.backUp(history.now, Optional.empty());
+    history.pass(HOUR);
+    history.backUp(Duration.ofHours(8), 390);
+    assertThat(history.bucket.keys()).contains(last, first);
+    history.backUp(Duration.ofHours(8), 20);
+    assertThat(history.bucket.keys()).doesNotContain(last, first);
+  }
+
+  /** They tagged snapshots early. Owners of a bucket may keep its lifecycle rules. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void snapshotsOfEarlierVersionsStay(boolean withOldRules) throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUpLikeEarlierVersions(100);
+    assertThat(history.expiring).as("by the new package with the old template").isEmpty();
+    if (!withOldRules) {
+      history.setDays(DEFAULT);
+    }
+    history.backUp(Duration.ofHours(8), 30);
+    assertThat(history.daysInARow()).isEqualTo(14);
+    history.backUp(Duration.ofHours(8), 380);
+    assertThat(history.bucket.keys()).hasSizeBetween(25, 45);
+  }
+
+  @Test
+  void rollbackToAnEarlierVersionLosesNothing() throws Exception {
+    BackupHistory history = new BackupHistory(0, DEFAULT);
+    history.backUp(Duration.ofHours(8), 100);
+    history.backUpLikeEarlierVersions(350);
+    assertThat(history.daysInARow()).isEqualTo(14);
+  }
+
+  /** With hourly backups, a late event is stored after five newer ones. */
+  @Test
+  void eventsInAnotherOrderLoseNothing() throws Exception {
+    BackupHistory history = new BackupHistory(1, DEFAULT);
+    history.faults = true;
+    history.backUp(HOUR, 40);
+    assertThat(history.daysInARow()).isBetween(14, 16);
+  }
+
+  /** For any schedule, pause and change of the settings. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void promisesAreKeptForYearsAndNothingElseStays(int seed) throws Exception {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+    BackupHistory history = new BackupHistory(seed, randomDays(random));
+    Duration interval = Duration.ofHours(List.of(12, 8, 24, 72, 168).get(seed % 5));
+    Instant end = history.now.plus(Duration.ofDays(730));
+    while (history.now.isBefore(end)) {
+      history.faults = seed % 2 == 1 && random.nextInt(3) == 0;
+      history.backUp(interval, 2 + random.nextInt(60));
+      switch (random.nextInt(5)) {
+        case 0 -> history.pass(Duration.ofDays(random.nextInt(random.nextBoolean() ? 10 : 200)));
+        case 1 -> history.changeCluster();
+        case 2, 3 -> history.setDays(randomDays(random));
+        default -> {}
+      }
+    }
+    history.faults = false;
+    history.setDays("1,1,1,1");
+    history.backUp(interval, 120);
+    assertThat(history.bucket.keys().size()).isLessThan(20);
+  }
+
+  private static String randomDays(Random random) {
+    int[] choices = {1, 2, 3, 14, 30, 60, 90, 400};
+    return "%d,%d,%d,%d"
+        .formatted(
+            choices[random.nextInt(4)],
+            choices[random.nextInt(8)],
+            choices[random.nextInt(8)],
+            choices[random.nextInt(8)]);
+  }
+}

@@ -1,0 +1,113 @@
+package vaultsnapshot.core.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.backup.BackupFixture;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+final class SizeDropTest {
+  private static final long INDEX = 100;
+  private static final String FIRST_RECEIPT = "prod/20261122T020000Z.json";
+
+  @TempDir private Path temporary;
+  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  @AutoClose private BackupFixture backup;
+  private FakeBucket bucket;
+  private FakeVault vault;
+  private Receipt first;
+  private Receipt second;
+
+  @BeforeEach
+  void backUpTwice() throws Exception {
+    backup = new BackupFixture(INDEX, temporary);
+    bucket = backup.bucket();
+    vault = backup.vault();
+    vault.serveSnapshot(SyntheticSnapshot.ofAtLeast(50_000, INDEX));
+    first = backup.run(BackupFixture.scheduled("2026-11-22T02:00:00Z"));
+    second = backup.run(BackupFixture.scheduled("2026-11-22T03:00:00Z"));
+  }
+
+  @Test
+  void snapshotIsComparedWithThePreviousOne() throws Exception {
+    vault.serveSnapshot(SyntheticSnapshot.small(INDEX));
+    Receipt small = backup.run(BackupFixture.scheduled("2026-11-22T04:00:00Z"));
+    assertThat(drop(small).orElseThrow()).isGreaterThan(90);
+    assertThat(drop(second)).contains(0L);
+    assertThat(drop(first)).isEmpty();
+  }
+
+  /** The run that wrote the receipt may have ended before it reported the drop. */
+  @Test
+  void repeatedEventReportsTheDropToo() throws Exception {
+    assertThat(drop(second.with(ReceiptStatus.ALREADY_STORED))).contains(0L);
+  }
+
+  @Test
+  void missingReceiptIsReplacedByTheSizeOfTheObject() throws Exception {
+    bucket.remove(FIRST_RECEIPT);
+    assertThat(drop(second)).contains(0L);
+    bucket.put("prod/20261122T020000Z.snap", new byte[10_000_000], Map.of());
+    assertThat(drop(second).orElseThrow()).isGreaterThan(90);
+  }
+
+  @Test
+  void invalidReceiptCausesAWarning() throws Exception {
+    bucket.put(FIRST_RECEIPT, "{}".getBytes(StandardCharsets.UTF_8), Map.of());
+    assertThat(drop(second)).isEmpty();
+    assertThat(log.toString(StandardCharsets.UTF_8)).contains("WARN", FIRST_RECEIPT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sys/token/id/h1",
+        "sys/expire/id/auth/token/create/h1",
+        "namespaces/1e3305cd-e447-355c-e88c-1b9573f8ca9a/sys/token/accessor/h1",
+        "namespaces/1e3305cd-e447-355c-e88c-1b9573f8ca9a/auth/1e3305cd-e447-355c-e88c-1b9573f8ca9a/secret_id/a/b"
+      })
+  void onlyWhatPeopleWouldMissIsCompared(String token) throws Exception {
+    backUp("04", 10, token, 900);
+    assertThat(drop(backUp("05", 5, token, 900))).as("tokens hide no loss").contains(50L);
+    assertThat(drop(backUp("06", 5, token, 1))).as("tokens ended").contains(0L);
+  }
+
+  private Optional<Long> drop(Receipt receipt) throws InterruptedException {
+    return SizeDrop.percent(
+        receipt,
+        bucket.catalog(),
+        Log.to(new PrintStream(log, true, StandardCharsets.UTF_8), InstantSource.system()));
+  }
+
+  private Receipt backUp(String hour, int secrets, String token, int tokens) throws Exception {
+    List<byte[]> entries = new ArrayList<>();
+    entries.addAll(Collections.nCopies(secrets, entry("logical/0f1e2d3c/sys/token/a")));
+    entries.addAll(Collections.nCopies(tokens, entry(token)));
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    SyntheticSnapshot.write(snapshot, entries, INDEX);
+    vault.serveSnapshot(snapshot.toByteArray());
+    return backup.run(BackupFixture.scheduled("2026-11-22T" + hour + ":00:00Z"));
+  }
+
+  private static byte[] entry(String key) {
+    return SyntheticSnapshot.entry(key.getBytes(StandardCharsets.UTF_8), new byte[300]);
+  }
+}

@@ -1,0 +1,182 @@
+package vaultsnapshot.core.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.s3.FakeBucket;
+
+final class SnapshotLookupTest {
+  private static final byte[] CONTENT = {1};
+
+  @AutoClose private final FakeBucket bucket = new FakeBucket();
+  private final SnapshotCatalog catalog = bucket.catalog();
+  private final List<String> notes = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "prod/20261122T020000Z.snap",
+        "prod/20261122T020000Z",
+        "20261122T020000Z.snap",
+        "20261122T020000Z"
+      })
+  void nameAcceptsKeysWithoutFolderOrExtension(String key) {
+    assertThat(catalog.name(key).map(SnapshotName::key)).contains("prod/20261122T020000Z.snap");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vault/other/20261122T020000Z.snap", "20261122", "prod/"})
+  void otherKeysHaveNoName(String key) {
+    assertThat(catalog.name(key)).isEmpty();
+  }
+
+  @Test
+  void directoryEndsWithSlash() {
+    assertThat(catalog.keyPrefix()).isEqualTo("prod/");
+  }
+
+  @Test
+  void archivedSnapshotIsListedButNotReadable() throws Exception {
+    SnapshotName name = catalog.name("20261122T020000Z").orElseThrow();
+    bucket.put(name.key(), CONTENT, Map.of());
+    assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(true);
+    bucket.header(name.key(), "x-amz-storage-class", "GLACIER");
+    assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(false);
+    assertThat(catalog.list()).hasSize(1);
+  }
+
+  /** Lambda delivered the event of 02:00 six hours late. */
+  @Test
+  void timesOfUsersAreThoseOfTheData() throws Exception {
+    store("20261122T010000Z", "2026-11-22T01:00:04.7Z");
+    store("20261122T020000Z", "2026-11-22T08:00:04.7Z");
+    store("20261122T030000Z", "2026-11-22T03:00:04.7Z");
+    assertThat(newestAt("2026-11-22T08:00:04Z")).contains("prod/20261122T020000Z.snap");
+    assertThat(newestAt("2026-11-22T08:00:03Z")).contains("prod/20261122T030000Z.snap");
+    assertThat(newestAt("2026-11-22T02:30:00Z")).contains("prod/20261122T010000Z.snap");
+    assertThat(newestAt("2026-11-22T02:00:00Z")).contains("prod/20261122T010000Z.snap");
+    assertThat(newestAt("2026-11-22T01:00:00Z"))
+        .as("the time in its name")
+        .contains("prod/20261122T010000Z.snap");
+    assertThat(newestAt("2026-11-22T00:59:59Z")).isEmpty();
+    assertThat(catalog.since(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
+        .extracting(listed -> listed.name().key())
+        .containsExactly("prod/20261122T020000Z.snap");
+    assertThat(
+            new SnapshotPageReader(catalog, "prod")
+                .page(Optional.empty(), Optional.empty(), 3)
+                .entries())
+        .extracting(entry -> entry.takenAt().toString())
+        .contains("2026-11-22T08:00:04Z");
+  }
+
+  /** S3 can delete an expired snapshot some days before its receipt. */
+  @Test
+  void deletedSnapshotIsFoundByItsReceipt() throws Exception {
+    bucket.expiring(2, 14, 60, 400);
+    store("20261122T010000Z", "2026-11-22T01:00:04.7Z");
+    for (String stamp : List.of("20261122T010000Z", "20261122T020000Z", "20261122T030000Z")) {
+      bucket.put("prod/" + stamp + ".json", CONTENT, Map.of());
+    }
+    bucket.tag("prod/20261122T020000Z.json", Map.of("retention", "hourly"));
+    assertThat(catalog.findDeleted())
+        .extracting(SnapshotName::stamp)
+        .containsExactly("20261122T030000Z");
+  }
+
+  @Test
+  void clustersThatShareAFolderAreReported() throws Exception {
+    storeFrom("a", "20261122T010000Z", "20261122T020000Z");
+    storeFrom("b", "20261122T030000Z", "20261122T040000Z");
+    assertThat(new SharedFolder(catalog).findProblem()).as("a rebuilt cluster").isEmpty();
+    storeFrom("a", "20261122T043000Z-before-restore");
+    assertThat(new SharedFolder(catalog).findProblem()).as("a mistaken restore").isEmpty();
+    storeFrom("a", "20261122T050000Z");
+    assertThat(new SharedFolder(catalog).findProblem()).as("the old data restored").isEmpty();
+
+    storeFrom("b", "20261122T060000Z");
+    assertThat(new SharedFolder(catalog).findProblem().orElseThrow())
+        .startsWith(
+            "Several clusters store their snapshots in prod/: the cluster at https://a (ID a), the"
+                + " cluster at https://b (ID b). Give each its own CLUSTER_NAME");
+  }
+
+  @Test
+  void newestSnapshotAfterARebuildNamesTheOneOfTheOldCluster() throws Exception {
+    storeFrom("a", "20261122T010000Z", "20261122T020000Z");
+    assertThat(newestAt("2026-11-22T09:00:00Z")).contains("prod/20261122T020000Z.snap");
+    assertThat(notes).isEmpty();
+    storeFrom("b", "20261122T030000Z", "20261122T040000Z");
+    assertThat(newestAt("2026-11-22T09:00:00Z")).contains("prod/20261122T040000Z.snap");
+    assertThat(notes)
+        .singleElement()
+        .asString()
+        .contains(
+            "prod/20261122T040000Z.snap from the cluster at https://b (ID b)",
+            "prod/20261122T020000Z.snap from the cluster at https://a (ID a)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"501, NotImplemented", "403, AccessDenied"})
+  void snapshotsAreListedIfTagsCantBeRead(int status, String code) throws Exception {
+    storeFrom("a", "20261122T010000Z");
+    bucket.refusing(9, "GET .*tagging.*", status, code);
+    assertThat(page().getFirst().retention()).contains("?");
+  }
+
+  /** A rule for all objects archives the receipts too. */
+  @Test
+  void archivedSnapshotIsNotListedAsVerified() throws Exception {
+    storeFrom("a", "20261122T010000Z");
+    bucket.header("prod/20261122T010000Z.snap", "x-amz-storage-class", "GLACIER");
+    bucket.refusing(9, FakeBucket.GET, 403, "InvalidObjectState");
+    assertThat(page().getFirst().unverifiedReason()).contains("archived in GLACIER");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"until-2026-11-02, 2027-12-06", "daily, 2027-12-06", "until-2030-01-01, 2030-01-02"})
+  void listShowsTheLaterOfTierAndTag(String tag, String end) throws Exception {
+    for (int day = 1; day <= 5; day++) {
+      bucket.put(
+          "prod/2026110" + day + "T010000Z.snap", CONTENT, Map.of("retention-days", "2,14,60,400"));
+    }
+    assertThat(page().stream().flatMap(entry -> entry.retention().stream()))
+        .containsExactly("weekly", "monthly");
+
+    bucket.tag("prod/20261101T010000Z.snap", Map.of("retention", tag));
+    assertThat(page().getLast().keptUntil().orElseThrow()).asString().startsWith(end);
+  }
+
+  private void storeFrom(String cluster, String... stamps) {
+    for (String stamp : stamps) {
+      bucket.put(
+          "prod/" + stamp + ".snap",
+          CONTENT,
+          Map.of("cluster-id", cluster, "active-node", "https://" + cluster));
+    }
+  }
+
+  private void store(String stamp, String takenAt) {
+    bucket.put("prod/" + stamp + ".snap", CONTENT, Map.of("taken-at", takenAt));
+  }
+
+  private Optional<String> newestAt(String time) throws Exception {
+    return new NewestSnapshot(catalog, notes::add).find(Instant.parse(time)).map(SnapshotName::key);
+  }
+
+  private List<SnapshotPage.Entry> page() throws Exception {
+    return new SnapshotPageReader(catalog, "prod")
+        .page(Optional.empty(), Optional.empty(), 20)
+        .entries();
+  }
+}

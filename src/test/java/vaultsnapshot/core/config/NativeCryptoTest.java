@@ -1,0 +1,16 @@
+package vaultsnapshot.core.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import javax.crypto.Cipher;
+import org.junit.jupiter.api.Test;
+
+final class NativeCryptoTest {
+  @Test
+  void nativeProviderComputesSha256AndAes() throws Exception {
+    NativeCrypto.install();
+    assertThat(NativeCrypto.provider()).startsWith("AmazonCorrettoCryptoProvider 2.");
+    assertThat(Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName())
+        .isEqualTo("AmazonCorrettoCryptoProvider");
+  }
+}

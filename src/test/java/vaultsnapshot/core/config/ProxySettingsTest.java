@@ -1,0 +1,68 @@
+package vaultsnapshot.core.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.errors.Problems;
+
+final class ProxySettingsTest {
+  private final Problems problems = new Problems();
+
+  /** The expected results are those of Go's package httpproxy, which {@code vault} uses. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "https://vault.example.com:8200 | other.com | true",
+        "https://vault.example.com:8200 | example.com | false",
+        "https://vault.example.com:8200 | .example.com | false",
+        "https://vault.example.com:8200 | *.example.com | false",
+        "https://vault.example.com:8200 | a.com, VAULT.example.com | false",
+        "https://vault.example.com:8200 | vault.example.com:8200 | false",
+        "https://vault.example.com:8200 | vault.example.com:443 | true",
+        "https://vault.example.com:8200 | * | false",
+        "https://example.com:8200 | .example.com | true",
+        "https://myexample.com:8200 | example.com | true",
+        "https://10.1.2.3:8200 | 10.0.0.0/8 | false",
+        "https://10.1.2.3:8200 | 10.1.2.0/23 | false",
+        "https://10.1.2.3:8200 | 10.1.4.0/23 | true",
+        "https://10.1.2.3:8200 | 10.1.2.3 | false",
+        "https://[fd00::1]:8200 | fd00::/8 | false",
+        "https://[fd00::1]:8200 | fd00::1 | false",
+        "https://vault.example.com:8200 | 10.0.0.0/8 | true",
+        "https://localhost:8200 | other.com | false",
+        "https://127.0.0.1:8200 | other.com | false"
+      })
+  void noProxyExcludesHosts(URI address, String noProxy, boolean usesProxy) {
+    ProxySettings settings = read(Map.of("HTTPS_PROXY", "proxy:3128", "NO_PROXY", noProxy));
+    assertThat(settings.proxyFor(address).isPresent()).isEqualTo(usesProxy);
+  }
+
+  @Test
+  void lowerCaseNamesWorkToo() {
+    ProxySettings settings = read(Map.of("https_proxy", "http://me:canary@proxy.example.com"));
+    assertThat(settings.proxy()).contains(URI.create("http://proxy.example.com:80"));
+    assertThat(settings.credentials()).contains(new Secret("me:canary"));
+    assertThat(settings.toString()).doesNotContain("canary");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"socks5://me:canary@proxy:1080", "http://me:canary@", "http://a canary"})
+  void otherProxiesAreRefused(String proxy) {
+    read(Map.of("HTTPS_PROXY", proxy));
+    assertThat(problems.found())
+        .singleElement()
+        .asString()
+        .startsWith("HTTPS_PROXY isn't an HTTP proxy")
+        .doesNotContain("canary");
+  }
+
+  private ProxySettings read(Map<String, String> variables) {
+    return ProxySettings.read(new Environment(variables, problems));
+  }
+}

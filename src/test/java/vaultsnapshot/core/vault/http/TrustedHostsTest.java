@@ -1,0 +1,69 @@
+package vaultsnapshot.core.vault.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import okhttp3.tls.HeldCertificate;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.fakes.SharedCertificates;
+
+final class TrustedHostsTest {
+  private static final URI CONFIGURED = URI.create("https://vault.example.com:8200");
+  private static final URI OTHER = URI.create("https://other.example.com:8200");
+
+  @Test
+  void configuredHostIsTrustedOnAllPorts() {
+    TrustedHosts hosts = new TrustedHosts(settings(List.of()));
+    assertThat(hosts.contains(CONFIGURED)).isTrue();
+    assertThat(hosts.contains(URI.create("https://vault.example.com:8201"))).isTrue();
+    assertThat(hosts.contains(OTHER)).isFalse();
+  }
+
+  @Test
+  void allowedHostIsTrusted() {
+    TrustedHosts hosts =
+        new TrustedHosts(TestVaultClient.withAllowedHost("*.example.com", settings(List.of())));
+    assertThat(hosts.contains(OTHER)).isTrue();
+    assertThat(hosts.contains(URI.create("https://example.org:8200"))).isFalse();
+  }
+
+  @Test
+  void privateCaMakesAllHostsTrusted() {
+    TrustedHosts hosts = new TrustedHosts(settings(List.of(SharedCertificates.CA.certificate())));
+    assertThat(hosts.contains(OTHER)).isTrue();
+  }
+
+  @Test
+  void publicCaMakesNoOtherHostTrusted() {
+    TrustedHosts hosts = new TrustedHosts(TestVaultClient.withPublicCa(CONFIGURED));
+    assertThat(hosts.contains(CONFIGURED)).isTrue();
+    assertThat(hosts.contains(OTHER)).isFalse();
+  }
+
+  /** It can belong to a public CA, whose root the JVM may not know yet. */
+  @Test
+  void intermediateCertificateNeedsItsRoot() {
+    HeldCertificate root = new HeldCertificate.Builder().certificateAuthority(1).build();
+    X509Certificate intermediate =
+        new HeldCertificate.Builder().certificateAuthority(0).signedBy(root).build().certificate();
+    assertThat(new TrustedHosts(settings(List.of(intermediate))).contains(OTHER)).isFalse();
+    assertThat(
+            new TrustedHosts(settings(List.of(intermediate, root.certificate()))).contains(OTHER))
+        .isTrue();
+  }
+
+  @Test
+  void httpIsTrustedOnlyOnLoopback() {
+    TrustedHosts hosts = new TrustedHosts(settings(List.of(SharedCertificates.CA.certificate())));
+    assertThat(hosts.contains(URI.create("http://other.example.com:8200"))).isFalse();
+    assertThat(hosts.contains(URI.create("http://127.0.0.1:8200"))).isTrue();
+  }
+
+  private static VaultSettings settings(List<X509Certificate> cas) {
+    return TestVaultClient.settings(cas, List.of(CONFIGURED));
+  }
+}

@@ -1,0 +1,41 @@
+package vaultsnapshot.core.vault.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class VaultErrorHintsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "RESTORE|500|read tcp 10.0.0.1: i/o timeout|Increase http_read_timeout",
+        "RESTORE|500|failed to read request body|Increase http_read_timeout",
+        "RESTORE|403|no|\"sys/storage/raft/snapshot\" { capabilities = [\"update\"]",
+        "RAFT_CONFIGURATION|403|permission denied, invalid token|run 'vault login' again",
+        "RESTORE|400|use the snapshot-force API|needs other unseal keys than this cluster",
+        "RAFT_CONFIGURATION|400|raft storage is not in use|storage is not Raft",
+        "JOIN|500|no|must reach the leader",
+        "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true",
+        "SNAPSHOT|500|no|Check the node",
+        "SNAPSHOT|504|no|Increase the time-out there",
+        "HEALTH|504|no|found no healthy node"
+      })
+  void errorGetsHint(VaultOperation operation, int status, String errors, String hint) {
+    assertThat(VaultErrorHints.of(operation, status, errors)).contains(hint);
+  }
+
+  @Test
+  void missingTlsIsExplained() {
+    URI address = URI.create("http://127.0.0.1:8200");
+    String body = "Client sent an HTTP request to an HTTPS server.";
+    VaultResponse response =
+        new VaultResponse(VaultRequest.of(VaultOperation.JOIN), address, 400, Duration.ZERO, body);
+    assertThat(response.failure())
+        .hasMessageEndingWith("an HTTPS server'. Use https:// in VAULT_ADDR");
+  }
+}

@@ -1,5 +1,0 @@
-/** Enforces the template's IAM policies in tests, because LocalStack doesn't. */
-@NullMarked
-package vaultsnapshot.iam;
-
-import org.jspecify.annotations.NullMarked;

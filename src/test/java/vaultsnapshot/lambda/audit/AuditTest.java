@@ -1,0 +1,417 @@
+package vaultsnapshot.lambda.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.Tier;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.lambda.audit.AuditReport.Problem;
+import vaultsnapshot.template.ExampleStack;
+
+final class AuditTest {
+  private static final String MONTHLY = "20261001T020000Z";
+  private static final String WEEKLY = "20261005T020000Z";
+  private static final String DAILY = "20261103T020000Z";
+  private static final String HOURLY = "20261103T080000Z";
+  private static final String NEWEST = "20261104T080000Z";
+  private static final Instant NOW = Instant.parse("2026-11-04T12:00:00Z");
+
+  /** S3 calls use the machine's clock, so the deadline must be in the future. */
+  private static final Instant DEADLINE = Instant.parse("2100-01-01T00:00:00Z");
+
+  @AutoClose private final FakeBucket bucket = new FakeBucket();
+  private StorageSettings settings = FakeBucket.SETTINGS;
+  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  private final StoredSnapshots snapshots = new StoredSnapshots(bucket);
+
+  @BeforeEach
+  void fill() throws Exception {
+    for (String stamp :
+        List.of(MONTHLY, WEEKLY, DAILY, HOURLY, "20261104T020000Z", "20261104T050000Z", NEWEST)) {
+      snapshots.add(time(stamp));
+    }
+    snapshots.supersede(time(MONTHLY), Tier.MONTHLY);
+    snapshots.supersede(time(WEEKLY), Tier.WEEKLY);
+    snapshots.supersede(time(DAILY), Tier.DAILY);
+    snapshots.supersede(time(HOURLY), Tier.HOURLY);
+    bucket
+        .configured("versioning", FakeBucket.VERSIONING)
+        .configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS)
+        .expiring(2, 14, 60, 400)
+        .configured("policy", ExampleStack.bucketPolicy("backups"));
+  }
+
+  @Test
+  void intactBucketHasNoProblems() throws Exception {
+    AuditReport report = audit();
+    assertThat(report.problems()).isEmpty();
+    assertThat(report.snapshots()).isEqualTo(7);
+    assertThat(report.readBack())
+        .as("those that weren't read for 30 days, and the newest one")
+        .containsExactly(snapshot(MONTHLY), snapshot(WEEKLY), snapshot(NEWEST));
+  }
+
+  @Test
+  void allProblemsAreReportedAndNothingIsChanged() throws Exception {
+    damage(MONTHLY);
+    bucket.tag(snapshot(MONTHLY), Map.of("retention", "monthly"));
+    bucket.remove(receipt(DAILY));
+    bucket.tag(snapshot(NEWEST), Map.of("retention", "hourly"));
+    bucket.header(snapshot(WEEKLY), "x-amz-replication-status", "FAILED");
+    bucket.header(snapshot("20261104T020000Z"), "x-amz-storage-class", "GLACIER");
+    bucket.beginUpload(snapshot("20261101T060000Z"));
+    bucket.put("prod/20991231T000000Z.snap", new byte[] {1}, Map.of());
+    bucket.storedAt("prod/20991231T000000Z.snap", NOW);
+    bucket.expiring(2, 3, 60, 400);
+    int requests = bucket.requests("(PUT|POST|DELETE) .*").size();
+
+    AuditReport report = audit(NOW.plus(Duration.ofDays(6)));
+
+    Map<String, String> problems =
+        report.problems().stream().collect(Collectors.toMap(Problem::subject, Problem::message));
+    assertThat(problems)
+        .containsOnlyKeys(
+            snapshot(MONTHLY),
+            snapshot(DAILY),
+            snapshot(NEWEST),
+            snapshot(WEEKLY),
+            snapshot("20261101T060000Z"),
+            snapshot("20991231T000000Z"),
+            "prod/",
+            "bucket: lifecycle");
+    assertThat(problems.get(snapshot(MONTHLY))).contains("damaged", "SHA-256 of state.bin");
+    assertThat(problems.get(snapshot(DAILY)))
+        .contains("no receipt", "{\"time\":\"2026-11-03T02:00:00Z\"}");
+    assertThat(problems.get(snapshot(NEWEST)))
+        .contains("retention=hourly", "delete-object-tagging");
+    assertThat(problems.get(snapshot(WEEKLY))).contains("Batch Replication");
+    assertThat(problems.get(snapshot("20261101T060000Z"))).contains("abort-multipart-upload");
+    assertThat(problems.get(snapshot("20991231T000000Z"))).contains("ignore this snapshot");
+    assertThat(problems.get("prod/")).contains("storage class GLACIER");
+    assertThat(problems.get("bucket: lifecycle")).contains("expire after 3 days, expected 14");
+    assertThat(log.toString(UTF_8)).contains("Audit found a problem", snapshot(DAILY));
+    assertThat(bucket.requests("(PUT|POST|DELETE) .*").stream().skip(requests))
+        .as("the mark and the record")
+        .hasSize(2)
+        .allMatch(request -> request.startsWith("PUT prod/audit/"));
+  }
+
+  @Test
+  void defectStaysReportedUntilItIsGone() throws Exception {
+    byte[] good = bucket.content(snapshot(MONTHLY));
+    damage(MONTHLY);
+    assertThat(audit(NOW).newProblems()).isEqualTo(1);
+    AuditReport next = audit(NOW.plus(Duration.ofDays(1)));
+    assertThat(next.problems()).hasSize(1);
+    assertThat(next.newProblems()).isZero();
+    AuditReport withoutTime = audit(DEADLINE);
+    assertThat(withoutTime.readBack()).isEmpty();
+    assertThat(withoutTime.problems())
+        .filteredOn(problem -> problem.subject().equals(snapshot(MONTHLY)))
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("damaged"));
+    bucket.put(snapshot(MONTHLY), good, bucket.metadata(snapshot(MONTHLY)));
+    assertThat(audit(NOW.plus(Duration.ofDays(2))).problems()).isEmpty();
+  }
+
+  /** The first problem is accepted, so its alarm stays on. */
+  @Test
+  void onlyNewProblemsAreCountedAsNew() throws Exception {
+    bucket.configured("versioning", "<VersioningConfiguration/>");
+    bucket.refusing(9, "GET .*publicAccessBlock.*", 403, "AccessDenied");
+    assertThat(audit(NOW).newProblems()).isEqualTo(2);
+    damage(WEEKLY);
+    bucket.storedAt(snapshot(WEEKLY), NOW);
+    AuditReport report = audit(NOW.plus(Duration.ofDays(1)));
+    assertThat(report.problems()).hasSize(3);
+    assertThat(report.newProblems()).isEqualTo(1);
+    assertThat(log.toString(UTF_8)).contains("\"new\":true", "\"new\":false");
+  }
+
+  @Test
+  void deletedSnapshotsAreReportedForSevenDays() throws Exception {
+    assertThat(audit(NOW).problems()).isEmpty();
+    bucket.delete(snapshot(MONTHLY));
+    bucket.delete(receipt(MONTHLY));
+    for (int days : List.of(1, 6)) {
+      assertThat(audit(NOW.plus(Duration.ofDays(days))).problems())
+          .singleElement()
+          .satisfies(problem ->
+              assertThat(problem.message())
+                  .startsWith(
+                      "Something deleted snapshots before their time: " + snapshot(MONTHLY)));
+    }
+    assertThat(audit(NOW.plus(Duration.ofDays(9))).problems()).isEmpty();
+  }
+
+  @Test
+  void restoredSnapshotsAreNoLongerReported() throws Exception {
+    audit(NOW);
+    byte[] content = bucket.content(snapshot(WEEKLY));
+    Map<String, String> metadata = bucket.metadata(snapshot(WEEKLY));
+    bucket.delete(snapshot(WEEKLY));
+    assertThat(audit(NOW.plus(Duration.ofDays(1))).problems()).hasSize(1);
+    bucket.put(snapshot(WEEKLY), content, metadata);
+    assertThat(audit(NOW.plus(Duration.ofDays(2))).problems()).isEmpty();
+  }
+
+  @Test
+  void expiredSnapshotsAreNotMissing() throws Exception {
+    audit(NOW);
+    bucket.remove(snapshot(HOURLY));
+    bucket.remove(receipt(HOURLY));
+    assertThat(audit(time("20261106T120000Z")).problems()).isEmpty();
+    settings = FakeBucket.settings("2,14,20,30");
+    bucket.expiring(2, 14, 20, 30);
+    bucket.remove(snapshot(MONTHLY));
+    assertThat(audit(time("20261107T120000Z")).problems()).as("fewer days").isEmpty();
+  }
+
+  /** Until then, they were among the newest ones. */
+  @Test
+  void snapshotsThatExpireWhenBackupsStartAgainAreNotMissing() throws Exception {
+    Instant restart = NOW.plus(Duration.ofDays(90));
+    audit(restart);
+    for (int hours : List.of(1, 2, 3)) {
+      snapshots.add(restart.plus(Duration.ofHours(hours)));
+    }
+    bucket.tag(snapshot(NEWEST), Map.of("retention", "monthly"));
+    for (String stamp : List.of("20261104T020000Z", "20261104T050000Z")) {
+      bucket.remove(snapshot(stamp));
+      bucket.remove(receipt(stamp));
+    }
+    assertThat(audit(restart.plus(Duration.ofDays(1))).problems()).isEmpty();
+  }
+
+  @Test
+  void deletionOfTheWholeFolderIsReported() throws Exception {
+    audit(NOW);
+    byte[] content = bucket.content(snapshot(NEWEST));
+    byte[] receipt = bucket.content(receipt(NEWEST));
+    Map<String, String> metadata = bucket.metadata(snapshot(NEWEST));
+    bucket.keys().forEach(bucket::delete);
+    bucket.put(snapshot(NEWEST), content, metadata);
+    bucket.put(receipt(NEWEST), receipt, Map.of());
+    for (int days : List.of(1, 2)) {
+      assertThat(audit(NOW.plus(Duration.ofDays(days))).problems())
+          .singleElement()
+          .satisfies(problem ->
+              assertThat(problem.message()).startsWith("Something deleted the whole folder"));
+    }
+  }
+
+  @Test
+  void damagedRecordIsReportedOnce() throws Exception {
+    audit(NOW);
+    String record = "prod/audit/20261104T120000Z-000.json";
+    bucket.put(record, "{}".getBytes(UTF_8), Map.of());
+    assertThat(audit(NOW.plus(Duration.ofDays(1))).problems())
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("record is damaged"));
+    assertThat(audit(NOW.plus(Duration.ofDays(2))).problems()).isEmpty();
+  }
+
+  @Test
+  void snapshotsWithAnotherTagAreKeptWithoutAProblem() throws Exception {
+    bucket.tag(snapshot(HOURLY), Map.of("retention", "kept"));
+    bucket.tag(snapshot(NEWEST), Map.of("retention", "kept"));
+    assertThat(audit(NOW.plus(Duration.ofDays(20))).problems()).isEmpty();
+  }
+
+  /** For example, the function has no permission to add it. */
+  @Test
+  void snapshotWithoutTheTagThatItNeedsIsReported() throws Exception {
+    for (int day : List.of(5, 8, 9)) {
+      snapshots.add(NOW.plus(Duration.ofDays(day)));
+    }
+    snapshots.supersede(time("20261104T050000Z"), Tier.HOURLY);
+    bucket.tag(snapshot(HOURLY), Map.of());
+    assertThat(audit(NOW.plus(Duration.ofDays(9))).problems())
+        .singleElement()
+        .satisfies(problem -> {
+          assertThat(problem.subject()).isEqualTo(snapshot(HOURLY));
+          assertThat(problem.message()).contains("has no tag 'retention'");
+        });
+  }
+
+  /** Only its receipt shows that it existed. */
+  @Test
+  void deletionOfANewSnapshotIsReported() throws Exception {
+    audit(NOW);
+    String added = "20261104T140000Z";
+    snapshots.add(time(added));
+    bucket.delete(snapshot(added));
+    for (int days : List.of(1, 6)) {
+      assertThat(audit(NOW.plus(Duration.ofDays(days))).problems())
+          .singleElement()
+          .satisfies(problem -> assertThat(problem.message()).contains(snapshot(added)));
+    }
+    assertThat(audit(NOW.plus(Duration.ofDays(9))).problems()).isEmpty();
+  }
+
+  @Test
+  void deletionOfTheNewestSnapshotsIsReported() throws Exception {
+    audit(NOW);
+    for (String stamp : List.of("20261104T020000Z", "20261104T050000Z", NEWEST)) {
+      bucket.delete(snapshot(stamp));
+      bucket.delete(receipt(stamp));
+    }
+    assertThat(audit(NOW.plus(Duration.ofDays(4))).problems())
+        .filteredOn(problem -> problem.subject().equals("prod/"))
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains(snapshot(NEWEST)));
+  }
+
+  /** They don't show that the scheduled backups work. */
+  @Test
+  void manualSnapshotsDontCountForTheAge() throws Exception {
+    bucket.put("prod/20261104T110000Z-by-hand.snap", new byte[] {1}, Map.of());
+    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(4 * 3600);
+    bucket.keys().stream().filter(key -> !key.contains("by-hand")).forEach(bucket::remove);
+    assertThat(auditAt(() -> NOW).age().seconds()).as("no schedule").isEqualTo(3600);
+  }
+
+  @Test
+  void newSnapshotMayStillLackItsReceipt() throws Exception {
+    bucket.remove(receipt(NEWEST));
+    assertThat(audit(time(NEWEST).plusSeconds(60)).problems()).isEmpty();
+  }
+
+  @Test
+  void backupDuringTheAuditCausesNoProblem() throws Exception {
+    String third = "20261104T020000Z";
+    String next = "20261104T115900Z";
+    bucket.before(
+        "GET .*" + third + ".snap \\[tagging\\]",
+        () -> {
+          bucket.put(snapshot(next), new byte[] {1}, Map.of());
+          bucket.tag(snapshot(third), Map.of("retention", "daily"));
+        });
+    assertThat(audit().problems()).isEmpty();
+  }
+
+  @Test
+  void auditContinuesAfterAFailedCheck() throws Exception {
+    bucket.refusing(1, "GET .*" + NEWEST + ".snap \\[tagging\\]", 403, "AccessDenied");
+    AuditReport report = audit();
+    assertThat(report.problems())
+        .singleElement()
+        .satisfies(problem -> {
+          assertThat(problem.subject()).isEqualTo(snapshot(NEWEST));
+          assertThat(problem.message()).contains("couldn't check", "s3:GetObjectTagging");
+        });
+    assertThat(report.readBack()).hasSize(3);
+  }
+
+  @Test
+  void nextAuditContinuesWhenTheTimeIsOver() throws Exception {
+    AtomicReference<Instant> time = new AtomicReference<>(DEADLINE.minus(Duration.ofHours(1)));
+    bucket.before(
+        "GET .*" + MONTHLY + ".snap \\[\\]",
+        () -> time.set(DEADLINE.minus(Duration.ofMinutes(20))));
+    AuditReport first = auditAt(time::get).run();
+    assertThat(first.readBack()).containsExactly(snapshot(MONTHLY));
+    assertThat(first.notReadBack()).isEqualTo(3);
+    assertThat(audit(DEADLINE.minus(Duration.ofMinutes(10))).readBack())
+        .containsExactly(snapshot(WEEKLY), snapshot(DAILY), snapshot(HOURLY), snapshot(NEWEST));
+  }
+
+  @Test
+  void snapshotThatIsTooLargeForAnAuditIsReportedAsSuch() throws Exception {
+    AtomicReference<Instant> time = new AtomicReference<>(DEADLINE.minus(Duration.ofMinutes(15)));
+    bucket
+        .before("GET .*" + MONTHLY + ".snap \\[\\]", () -> time.set(DEADLINE))
+        .refusing(1, "GET .*" + MONTHLY + ".snap \\[\\]", 403, "AccessDenied");
+    AuditReport report = auditAt(time::get).run();
+    assertThat(report.problems())
+        .filteredOn(problem -> problem.message().contains("can't verify snapshots of this size"))
+        .hasSize(1);
+    assertThat(report.notReadBack()).isEqualTo(3);
+  }
+
+  @Test
+  void clustersThatShareTheFolderAreReported() throws Exception {
+    for (String key : List.of(snapshot(HOURLY), snapshot("20261104T050000Z"))) {
+      bucket.put(key, bucket.content(key), Map.of("cluster-id", "other"));
+    }
+    assertThat(audit().problems())
+        .singleElement()
+        .satisfies(problem ->
+            assertThat(problem.message()).startsWith("Several clusters store their snapshots"));
+  }
+
+  /** Lambda can deliver an event hours late. */
+  @Test
+  void ageIsThatOfTheData() throws Exception {
+    String key = snapshot(NEWEST);
+    bucket.put(key, bucket.content(key), Map.of("taken-at", "2026-11-04T11:00:00Z"));
+    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(3600);
+  }
+
+  @Test
+  void emptyBucketIsReportedAndFiresTheAgeAlarm() throws Exception {
+    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(4 * 3600);
+    bucket.keys().forEach(bucket::remove);
+    assertThat(auditAt(() -> NOW).age().seconds()).isEqualTo(Duration.ofDays(3650).toSeconds());
+    assertThat(audit().problems())
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("contains no snapshot"));
+  }
+
+  @Test
+  void namesInPrintedCommandsAreQuoted() throws Exception {
+    bucket.beginUpload("prod/$(date)");
+    assertThat(audit(NOW.plus(Duration.ofDays(6))).problems().getFirst().message())
+        .endsWith("--key 'prod/$(date)' --upload-id 'upload-of-prod/$(date)'");
+  }
+
+  private void damage(String stamp) {
+    byte[] bytes = bucket.content(snapshot(stamp));
+    bytes[bytes.length / 2] ^= 1;
+    Map<String, String> tags = bucket.tags(snapshot(stamp));
+    bucket.put(snapshot(stamp), bytes, bucket.metadata(snapshot(stamp)));
+    bucket.tag(snapshot(stamp), tags);
+  }
+
+  private AuditReport audit() throws Exception {
+    return audit(NOW);
+  }
+
+  private AuditReport audit(Instant now) throws Exception {
+    return auditAt(() -> now).run();
+  }
+
+  private Audit auditAt(InstantSource clock) {
+    return new Audit(
+        new SnapshotCatalog(bucket.bucket(settings)).until(DEADLINE),
+        Log.to(new PrintStream(log, true, UTF_8), () -> NOW),
+        clock);
+  }
+
+  private static Instant time(String stamp) {
+    return Instant.parse(stamp.replaceFirst("(....)(..)(..T..)(..)(..)Z", "$1-$2-$3:$4:$5Z"));
+  }
+
+  private static String snapshot(String stamp) {
+    return "prod/" + stamp + ".snap";
+  }
+
+  private static String receipt(String stamp) {
+    return "prod/" + stamp + ".json";
+  }
+}

@@ -1,0 +1,42 @@
+package vaultsnapshot.lambda.audit;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.telemetry.Log;
+
+/** Runs the audit's checks of retention, and keeps their record in memory. */
+public final class DailyAudit {
+  private Optional<AuditRecord> previous = Optional.empty();
+
+  /** Returns the problems. */
+  public List<String> run(SnapshotCatalog catalog, Instant now)
+      throws IOException, InterruptedException {
+    ProblemList problems =
+        new ProblemList(Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now));
+    SnapshotListing folder = catalog.listFolder();
+    RetentionCheck check =
+        new RetentionCheck(
+            catalog,
+            folder,
+            catalog.bucket().settings().retentionDays().orElseThrow(),
+            previous,
+            now,
+            problems);
+    List<AuditRecord.Loss> losses = check.checkLosses(false);
+    check.checkNewest();
+    Map<String, String> tags = check.checkDue();
+    List<AuditRecord.AuditedSnapshot> snapshots =
+        Audit.candidates(folder.snapshots(), previous).stream()
+            .map(each -> each.audited().withTag(tags))
+            .toList();
+    previous = Optional.of(new AuditRecord(now, snapshots, losses, List.of()));
+    return problems.ids();
+  }
+}

@@ -1,0 +1,76 @@
+package vaultsnapshot.lambda.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.backup.BackupFixture;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+/** The requests of a run depend on what has changed, not on the number of stored snapshots. */
+final class RequestCountTest {
+  private static final Instant NOW = Instant.parse("2026-11-22T02:00:00Z");
+
+  @TempDir private Path temporary;
+
+  private record Count(int backup, int firstAudit, int nextAudit) {}
+
+  @Test
+  void moreSnapshotsNeedAtMostTenMoreRequests() throws Exception {
+    Count few = count(200);
+    int snapshots = Math.min(Integer.getInteger("samples", 2_000), 20_000);
+    Count many = count(snapshots);
+    System.out.println("Requests with 200 snapshots: " + few + ", with " + snapshots + ": " + many);
+    assertThat(many.backup()).isLessThanOrEqualTo(few.backup() + 10);
+    assertThat(many.firstAudit()).isLessThanOrEqualTo(few.firstAudit() + 10);
+    assertThat(many.nextAudit()).isLessThanOrEqualTo(few.nextAudit() + 10);
+  }
+
+  private Count count(int snapshots) throws Exception {
+    try (BackupFixture backups = new BackupFixture(100, temporary)) {
+      FakeBucket bucket = backups.bucket();
+      backups.vault().serveSnapshot(SyntheticSnapshot.small(100));
+      for (int i = 1; i <= snapshots; i++) {
+        Instant time = NOW.minus(Duration.ofHours(i));
+        SnapshotName name = new SnapshotName("prod", time, Optional.empty());
+        bucket.put(name.key(), new byte[] {1}, Map.of("retention-days", "2,14,60,400"));
+        bucket.put(name.receiptKey(), new byte[] {1}, Map.of());
+        if (i > 3) {
+          bucket.tag(name.key(), Map.of("retention", "hourly"));
+        }
+      }
+      int before = requests(bucket);
+      backups.run(BackupFixture.scheduled(NOW.toString()));
+      int backup = requests(bucket);
+      audit(bucket, NOW.plusSeconds(60));
+      int firstAudit = requests(bucket);
+      backups.run(BackupFixture.scheduled("2026-11-22T03:00:00Z"));
+      int secondBackup = requests(bucket);
+      audit(bucket, NOW.plus(Duration.ofDays(1)));
+      return new Count(backup - before, firstAudit - backup, requests(bucket) - secondBackup);
+    }
+  }
+
+  private static void audit(FakeBucket bucket, Instant now) throws Exception {
+    new Audit(
+            bucket.catalog().until(Instant.now().plusSeconds(600)),
+            Log.to(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), () -> now),
+            () -> now)
+        .run();
+  }
+
+  private static int requests(FakeBucket bucket) {
+    return bucket.requests(".*").size();
+  }
+}

@@ -1,0 +1,64 @@
+package vaultsnapshot.lambda.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import okio.ByteString;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.TestReceipts;
+import vaultsnapshot.core.catalog.Tier;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+/** Puts snapshots and receipts into a bucket, as scheduled backups do. */
+final class StoredSnapshots {
+  private static final String CLUSTER_ID = "1e3305cd-e447-355c-e88c-1b9573f8ca9a";
+  private static final long INDEX = 100;
+
+  private final FakeBucket bucket;
+  private final ByteString archive = ByteString.of(SyntheticSnapshot.small(INDEX));
+
+  StoredSnapshots(FakeBucket bucket) {
+    this.bucket = bucket;
+  }
+
+  void add(Instant scheduledAt) throws IOException, InterruptedException {
+    SnapshotName name = name(scheduledAt);
+    bucket.put(name.key(), archive.toByteArray(), Map.of("cluster-id", CLUSTER_ID));
+    BucketObject stored = bucket.catalog().find(name).orElseThrow();
+    bucket.put(name.receiptKey(), receipt(name, stored).getBytes(UTF_8), Map.of());
+  }
+
+  /** Adds the tag that a later backup sets. */
+  void supersede(Instant scheduledAt, Tier tier) {
+    SnapshotName name = name(scheduledAt);
+    bucket.tag(name.key(), Map.of(Tier.TAG, tier.tagValue()));
+    bucket.tag(name.receiptKey(), Map.of(Tier.TAG, tier.tagValue()));
+  }
+
+  private static SnapshotName name(Instant scheduledAt) {
+    return new SnapshotName(FakeBucket.SETTINGS.cluster(), scheduledAt, Optional.empty());
+  }
+
+  private String receipt(SnapshotName name, BucketObject stored) {
+    JsonObject receipt = JsonParser.parseString(TestReceipts.minimal().toJson()).getAsJsonObject();
+    receipt.addProperty("cluster", name.cluster());
+    receipt.addProperty("clusterId", CLUSTER_ID);
+    receipt.addProperty("scheduledAt", name.scheduledAt().toString());
+    receipt.addProperty("bucket", stored.bucket());
+    receipt.addProperty("key", stored.key());
+    receipt.addProperty("versionId", stored.versionId().orElseThrow());
+    receipt.addProperty("sizeBytes", archive.size());
+    receipt.addProperty("sha256", archive.sha256().hex());
+    receipt.addProperty("crc32c", stored.crc32c().orElseThrow());
+    receipt.addProperty("raftIndex", INDEX);
+    receipt.addProperty("entries", 1);
+    return receipt.toString();
+  }
+}

@@ -1,0 +1,197 @@
+package vaultsnapshot.lambda.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.lambda.check.SetupReport.Result.FAILED;
+import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
+import static vaultsnapshot.lambda.check.SetupReport.Result.WARNING;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.template.ExampleStack;
+
+final class BucketCheckTest {
+  private StorageSettings settings = new StorageSettings("backups", "prod", false);
+  @AutoClose private final FakeBucket bucket = new FakeBucket();
+  private final List<String> rules = completeRules();
+  private String policy = templatePolicy();
+
+  @BeforeEach
+  void configureLikeTheTemplate() {
+    bucket
+        .configured("versioning", FakeBucket.VERSIONING)
+        .configured("publicAccessBlock", FakeBucket.NO_PUBLIC_ACCESS);
+  }
+
+  @Test
+  void settingsOfTheTemplatePass() throws Exception {
+    assertThat(checks()).allMatch(check -> check.result() == PASSED);
+  }
+
+  @Test
+  void ruleThatExpiresTheNewestSnapshotFails() throws Exception {
+    rules.add(rule("everything", "", tag("team", "ops"), days(30)));
+    SetupReport.Check lifecycle = check("bucket: lifecycle");
+    assertThat(lifecycle.result()).isEqualTo(FAILED);
+    assertThat(lifecycle.finding()).contains("[everything]", "tag 'retention'");
+  }
+
+  @Test
+  void disabledRulesAndRulesForOtherPrefixesAreIgnored() throws Exception {
+    rules.add(rule("other", "production/", "", days(1)));
+    rules.add(rule("off", "", "", days(1)).replace("Enabled", "Disabled"));
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(PASSED);
+  }
+
+  @Test
+  void ruleThatExpiresOlderVersionsFails() throws Exception {
+    rules.add(
+        rule(
+            "older",
+            "",
+            "",
+            "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"));
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(FAILED);
+  }
+
+  @Test
+  void missingRulesAreReported() throws Exception {
+    rules.removeIf(rule -> rule.contains("hourly") || rule.contains("Abort"));
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(WARNING);
+    assertThat(check("bucket: lifecycle").finding())
+        .contains("no expiration of hourly snapshots", "no AbortIncompleteMultipartUpload");
+  }
+
+  @Test
+  void differentRetentionDaysAreReported() throws Exception {
+    settings = FakeBucket.settings("14,14,14,400");
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(WARNING);
+    assertThat(check("bucket: lifecycle").finding())
+        .contains("monthly snapshots expire after 14 days, expected 400")
+        .doesNotContain("daily");
+  }
+
+  @Test
+  void missingPolicyStatementsAreReported() throws Exception {
+    policy = "{}";
+    assertThat(check("bucket: policy").finding()).contains("calls without TLS, overwriting");
+    policy = templatePolicy().replace("s3:if-none-match", "s3:prefix");
+    assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
+    assertThat(check("bucket: policy").finding()).contains("doesn't deny overwriting.");
+    policy = templatePolicy().replace("Deny", "Allow");
+    assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
+  }
+
+  @Test
+  void statementsForAnotherFolderOrUserAreMissing() throws Exception {
+    policy = templatePolicy().replace("backups/*", "backups/other/*");
+    assertThat(check("bucket: policy").finding()).contains("calls without TLS, overwriting");
+    policy = templatePolicy().replace("backups/*", "backups/pro?/*");
+    assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
+    policy = templatePolicy().replace("\"Principal\":\"*\"", "\"Principal\":{\"AWS\":\"1\"}");
+    assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
+  }
+
+  @Test
+  void missingProtectionByAdministratorArnsIsReported() throws Exception {
+    settings =
+        new StorageSettings(
+            "backups", "prod", Optional.empty(), false, Optional.empty(), true, Optional.empty());
+    assertThat(check("bucket: policy").finding())
+        .contains("doesn't deny deletion by others than AdministratorArns.");
+    policy = templatePolicy(Map.of("AdministratorArns", "arn:aws:iam::123456789012:role/admin"));
+    assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
+  }
+
+  @Test
+  void disabledVersioningIsReported() throws Exception {
+    bucket.configured("versioning", "<VersioningConfiguration/>");
+    assertThat(check("bucket: versions").result()).isEqualTo(WARNING);
+  }
+
+  @Test
+  void missingPermissionFailsButTemporaryErrorDoesNot() throws Exception {
+    bucket.refusing(1, "GET .*versioning.*", 403, "AccessDenied");
+    assertThat(check("bucket: versions"))
+        .satisfies(versions -> {
+          assertThat(versions.result()).isEqualTo(FAILED);
+          assertThat(versions.finding()).startsWith("The setting couldn't be read: s3://backups/");
+        });
+    bucket.refusing(9, "GET .*versioning.*", 503, "SlowDown");
+    assertThat(check("bucket: versions").result()).isEqualTo(WARNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GLACIER, FAILED", "DEEP_ARCHIVE, FAILED", "GLACIER_IR, PASSED"})
+  void ruleThatArchivesSnapshotsFails(String storageClass, SetupReport.Result result)
+      throws Exception {
+    String move = "<Transition><Days>1</Days><StorageClass>%s</StorageClass></Transition>";
+    rules.add(rule("cold", "", "", move.formatted(storageClass)));
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(result);
+  }
+
+  @Test
+  void settingThatTheStoreLacksIsAWarning() throws Exception {
+    bucket.refusing(9, "GET .*publicAccessBlock.*", 501, "NotImplemented");
+    assertThat(check("bucket: public access").result()).isEqualTo(WARNING);
+  }
+
+  private SetupReport.Check check(String name) throws Exception {
+    return checks().stream().filter(check -> check.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private List<SetupReport.Check> checks() throws Exception {
+    bucket.configured("policy", policy);
+    bucket.configured(
+        "lifecycle",
+        "<LifecycleConfiguration>" + String.join("", rules) + "</LifecycleConfiguration>");
+    return new BucketCheck(bucket.bucket(settings)).checks();
+  }
+
+  private static List<String> completeRules() {
+    List<String> rules = new ArrayList<>();
+    for (String tier : List.of("hourly", "daily", "weekly", "monthly", "manual")) {
+      rules.add(rule(tier, "prod/", tag("retention", tier), days(14)));
+    }
+    rules.add(
+        rule(
+            "uploads",
+            "prod/",
+            "",
+            "<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>"));
+    return rules;
+  }
+
+  private static String rule(String id, String prefix, String tag, String action) {
+    return "<Rule><ID>%s</ID><Status>Enabled</Status><Filter><And><Prefix>%s</Prefix>%s</And></Filter>%s</Rule>"
+        .formatted(id, prefix, tag, action);
+  }
+
+  private static String tag(String key, String value) {
+    return "<Tag><Key>%s</Key><Value>%s</Value></Tag>".formatted(key, value);
+  }
+
+  private static String days(int days) {
+    return "<Expiration><Days>" + days + "</Days></Expiration>";
+  }
+
+  private static String templatePolicy() {
+    return templatePolicy(Map.of());
+  }
+
+  private static String templatePolicy(Map<String, String> parameters) {
+    return ExampleStack.with(parameters)
+        .properties("BucketPolicy")
+        .getAsJsonObject("PolicyDocument")
+        .toString()
+        .replace("snapshots", "backups");
+  }
+}

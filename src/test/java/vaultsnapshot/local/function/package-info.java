@@ -1,5 +1,0 @@
-/** Runs the function on this machine as Lambda does, with AWS's Java runtime client. */
-@NullMarked
-package vaultsnapshot.local.function;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package vaultsnapshot.programs.bench;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.WorkFolder;
+
+/**
+ * Recovers many secrets from a snapshot of 1 GB, and compares this with a shell loop. Start it with
+ * {@code bench/recover}.
+ */
+public final class RecoverBench {
+  private static final int LARGE_SECRETS = 1_500;
+  private static final int LARGE_BYTES = 500_000;
+  private static final int LOOP = 200;
+
+  private RecoverBench() {}
+
+  /**
+   * Prints the times.
+   *
+   * @param arguments the number of secrets
+   */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    int count = Integer.parseInt(arguments[0]);
+    try (WorkFolder folder = WorkFolder.temporary("bench");
+        LocalCluster openBao = LocalCluster.start(1)) {
+      BaoApi api = openBao.admin();
+      for (String engine : List.of("large", "secret")) {
+        JsonObject mount = new JsonObject();
+        mount.addProperty("type", engine.equals("secret") ? "kv-v2" : "kv");
+        api.post("sys/mounts/" + engine, mount);
+      }
+      Waiting.until(
+          "KV v2 answers",
+          Duration.ofSeconds(30),
+          () -> api.statusOf("secret/config").equals(Optional.of(200)));
+      Random random = new Random(1);
+      byte[] value = new byte[LARGE_BYTES];
+      for (int i = 0; i < LARGE_SECRETS; i++) {
+        random.nextBytes(value);
+        api.post("large/" + i, secret(Base64.getEncoder().encodeToString(value)));
+      }
+      IntStream.range(0, count)
+          .parallel()
+          .forEach(i -> {
+            JsonObject version = new JsonObject();
+            version.add("data", secret("password " + i));
+            api.post("secret/data/app/" + i, version);
+          });
+      Path snapshot = api.snapshot(folder.resolve("bench.snap"));
+
+      Map<String, String> environment =
+          Map.of(
+              "VAULT_ADDR", openBao.vaultAddress(),
+              "VAULT_CACERT", openBao.ca().writePem(folder.resolve("ca.pem")).toString(),
+              "VAULT_TOKEN", openBao.keys().rootToken());
+      List<String> answers = new ArrayList<>(openBao.keys().unsealKeys());
+      answers = new ArrayList<>(answers.subList(0, openBao.keys().threshold()));
+      answers.addAll(List.of("yes", "yes"));
+      Path input = Files.write(folder.resolve("answers"), answers);
+      Cost recovery =
+          Cost.ofCommand(
+              "'%s/bin/java' -XX:+UseSerialGC -Xmn64m -jar '%s' recover secret/ --to new/ --snapshot '%s' < '%s' >&2"
+                  .formatted(
+                      System.getProperty("java.home"),
+                      InstalledTools.commandLineJar(),
+                      snapshot,
+                      input),
+              environment);
+      System.out.printf(
+          "The snapshot has %d MB. The command took %.1f s and %.0f MiB of memory.%n",
+          Files.size(snapshot) / 1_000_000, recovery.wallSeconds(), recovery.peakMib());
+      Cost loop =
+          Cost.ofCommand(
+              "for i in $(seq %d); do '%s' kv put new/loop/$i password=x$i; done > /dev/null"
+                  .formatted(LOOP, InstalledTools.openBao()),
+              environment);
+      System.out.printf(
+          "A shell loop with 'bao kv put' writes %.0f secrets/s.%n", LOOP / loop.wallSeconds());
+    }
+  }
+
+  private static JsonObject secret(String password) {
+    JsonObject secret = new JsonObject();
+    secret.addProperty("password", password);
+    return secret;
+  }
+}

@@ -1,0 +1,367 @@
+package vaultsnapshot.programs.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.WorkFolder;
+
+/**
+ * Damages a cluster of three nodes in every way that docs/restore.md describes, and repairs it with
+ * the commands of that page.
+ */
+public final class Drill implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int SECRETS = 20;
+  private static final Map<String, String> GOOD = Map.of("password", "correct");
+  private static final Map<String, String> WRONG = Map.of("password", "wrong");
+  private static final Pattern PRINTED_KEY = Pattern.compile("(?:Unseal|Recovery) Key \\d: (\\S+)");
+  private static final Pattern PRINTED_TOKEN = Pattern.compile("Initial Root Token: (\\S+)");
+  private static final Pattern KEY_QUESTION =
+      Pattern.compile("(snapshot's|own) unseal key (\\d) of \\d \\(hidden\\): $");
+
+  /** With auto-unseal and {@code retry_join}, the page says to leave these out. */
+  private static final Pattern SKIPPED =
+      Pattern.compile("vault operator unseal; |(?m)^.* raft join\\b.*$");
+
+  private final LocalAws aws;
+  private final RestorePage page = RestorePage.read();
+  private final WorkFolder home = WorkFolder.temporary("drill");
+  private final LocalCluster cluster;
+  private final boolean autoUnseal;
+  private final String bucket = "snapshots-" + UUID.randomUUID();
+  private final FakeSsh hosts;
+  private final Terminal terminal;
+
+  private final Set<String> walked = new HashSet<>();
+  private List<String> unsealKeys;
+  private String token;
+  private int typedKeys;
+
+  /**
+   * @param keys the key for auto-unseal; none for unseal keys
+   */
+  Drill(LocalAws aws, String... keys) throws IOException {
+    this.aws = aws;
+    this.autoUnseal = keys.length > 0;
+    this.cluster = LocalCluster.start(3, keys);
+    this.unsealKeys = cluster.keys().unsealKeys();
+    this.token = cluster.keys().rootToken();
+    if (autoUnseal) {
+      cluster.nodes().forEach(node -> node.configure(cluster.addresses(), keys));
+    }
+    this.hosts = new FakeSsh(cluster.nodes());
+    createBucket(bucket);
+    createBucket(bucket + "-replica");
+    cluster.ca().writePem(home.resolve("vault-ca.pem"));
+    program("vault", "exec '%s' \"$@\"".formatted(Product.chosen().program()));
+    program("aws", "exec '%s' -m awscli \"$@\"".formatted(InstalledTools.localstackPython()));
+    program("sleep", "exec /bin/sleep 1");
+    program("vault-snapshot", "exec %s \"$@\"".formatted(CommandLineProcess.inShell(aws)));
+    program("ssh", hosts.ssh());
+    program(
+        "address",
+        "addresses=(%s)\necho ${addresses[${1#vault-} - 1]}"
+            .formatted(cluster.vaultAddress().replace(',', ' ')));
+    this.terminal = new Terminal(home.path(), environment());
+    new BaoSetup(cluster.admin()).kv("kv");
+    writeAll(GOOD);
+  }
+
+  /** Runs all sections; ends with exit code 1 if one fails. */
+  public static void main(String[] arguments) {
+    try (LocalAws aws = LocalAws.start();
+        Drill drill = new Drill(aws)) {
+      drill.run();
+    } catch (Exception | AssertionError failure) {
+      failure.printStackTrace();
+      System.exit(1);
+    }
+    System.exit(0);
+  }
+
+  /** Replaces a cluster whose nodes unseal themselves and join by themselves. */
+  void replaceCluster() throws IOException, InterruptedException {
+    prepare();
+    destroy();
+    walk(page.section("Cluster lost"));
+    checkCluster();
+  }
+
+  void run() throws IOException, InterruptedException {
+    Instant begun = Instant.now();
+    prepare();
+
+    System.out.println("One node lost");
+    cluster.nodes().get(2).kill();
+    walk(page.section("One node lost"));
+    checkCluster();
+
+    System.out.println("Quorum lost");
+    awaitEqualIndexes();
+    cluster.nodes().get(1).kill();
+    cluster.nodes().get(2).kill();
+    walk(page.section("Quorum lost"));
+    checkCluster();
+
+    System.out.println("Wrong data written");
+    writeAll(WRONG);
+    walk(page.section("Wrong data written"));
+    checkCluster();
+
+    System.out.println("Cluster lost, without vault-snapshot");
+    destroy();
+    List<String> steps = page.section("Cluster lost");
+    int restore = steps.indexOf(steps.stream().filter(Drill::restores).findFirst().orElseThrow());
+    walk(steps.subList(0, restore));
+    walk(page.section("Without vault-snapshot"));
+    walk(steps.subList(restore + 1, steps.size()));
+    checkCluster();
+
+    System.out.println("Region lost");
+    replicate();
+    destroy();
+    writeSettings("Region lost");
+    walk(steps);
+    checkCluster();
+    requireAllWalked();
+    System.out.println(
+        "Every command of docs/restore.md worked. Seconds: "
+            + Duration.between(begun, Instant.now()).toSeconds());
+  }
+
+  private void prepare() throws IOException, InterruptedException {
+    writeSettings("Prepare before an outage");
+    terminal.run(
+        "export VAULT_ADDR="
+            + cluster.leader().address()
+            + " VAULT_TOKEN="
+            + token
+            + "\nvault-snapshot snapshot",
+        output -> "");
+  }
+
+  private void requireAllWalked() {
+    List<String> left = page.sections().values().stream().flatMap(List::stream).toList();
+    left = left.stream().filter(block -> !walked.contains(block)).toList();
+    if (!left.isEmpty()) {
+      throw new IllegalStateException(
+          "docs/restore.md: the drill didn't run these blocks: " + left);
+    }
+  }
+
+  private void walk(List<String> blocks) throws IOException, InterruptedException {
+    for (String block : blocks) {
+      walked.add(block);
+      if (block.contains("vault login")) {
+        // An unsealed node answers 500 until the election is over.
+        BaoApi first = cluster.nodes().getFirst().api().withToken(token);
+        Waiting.until(
+            "an active node",
+            LIMIT,
+            () -> first.statusOf("auth/token/lookup-self").equals(Optional.of(200)));
+      }
+      String output = terminal.run(local(block), this::answer);
+      if (block.contains("vault-snapshot restore")) {
+        checkRestore(output);
+      }
+      Matcher printed = PRINTED_TOKEN.matcher(output);
+      if (printed.find()) {
+        unsealKeys = PRINTED_KEY.matcher(output).results().map(key -> key.group(1)).toList();
+        token = printed.group(1);
+      } else if (restores(block) && (autoUnseal || block.contains("-force"))) {
+        unsealKeys = cluster.keys().unsealKeys();
+        token = cluster.keys().rootToken();
+      }
+      // A person needs this time to read the next step.
+      Waiting.until("a leader", LIMIT, () -> cluster.nodes().stream().allMatch(Drill::isSettled));
+    }
+  }
+
+  private static void checkRestore(String output) {
+    assertThat(output)
+        .as("people could type a key at an earlier, visible question")
+        .doesNotContainPattern("(?s)(y/n|type its host name).*\\(hidden\\)");
+    assertThat(output)
+        .doesNotContain("Warning")
+        .contains("don't restore 'newest'")
+        .containsAnyOf("No node needs a restart", "Restart these nodes in this order");
+  }
+
+  private static boolean restores(String block) {
+    return block.contains(" restore ");
+  }
+
+  private static boolean isSettled(LocalNode node) {
+    return !node.isRunning() || node.isSealed() || node.isUnsealed();
+  }
+
+  /** Types what a person would type. */
+  private String answer(String output) {
+    if (output.endsWith("Unseal Key (will be hidden): ")) {
+      return unsealKeys.get(typedKeys++ % unsealKeys.size());
+    }
+    if (output.endsWith("Token (will be hidden): ")) {
+      return token;
+    }
+    Matcher key = KEY_QUESTION.matcher(output);
+    if (key.find()) {
+      boolean old = key.group(1).equals("snapshot's");
+      return (old ? cluster.keys().unsealKeys() : unsealKeys)
+          .get(Integer.parseInt(key.group(2)) - 1);
+    }
+    if (output.endsWith("still run? (y/n): ")) {
+      return "n";
+    }
+    return output.endsWith("type its host name (127.0.0.1): ") ? "127.0.0.1" : "";
+  }
+
+  /** Puts the local names in the place of the page's examples. */
+  private String local(String block) {
+    String text =
+        block
+            .replace("my-snapshots", bucket)
+            .replace("https://$node.example.com:8200", "$(address $node)");
+    for (int i = 0; i < cluster.nodes().size(); i++) {
+      LocalNode node = cluster.nodes().get(i);
+      String name = "vault-" + (i + 1);
+      text =
+          text.replace("https://" + name + ".example.com:8200", node.address().toString())
+              .replace(name + ".example.com:8201", node.clusterAddress())
+              .replace("\"" + name + "\"", "\"" + node.id() + "\"")
+              .replace("remove-peer " + name, "remove-peer " + node.id());
+    }
+    if (autoUnseal) {
+      text = SKIPPED.matcher(text).replaceAll("");
+    }
+    Optional<S3Object> snapshot = objects(bucket).filter(Drill::isSnapshot).findFirst();
+    return snapshot.isEmpty()
+        ? text
+        : text.replace("20261217T060000Z.snap", snapshot.get().key().replaceFirst(".*/", ""))
+            .replace("2026-12-17T06:00:00Z", Instant.now().toString());
+  }
+
+  private static boolean isSnapshot(S3Object object) {
+    return object.key().endsWith(".snap");
+  }
+
+  private void writeSettings(String section) throws IOException {
+    String block = page.section(section).getFirst();
+    walked.add(block);
+    Files.writeString(home.resolve(".bashrc"), local(block));
+  }
+
+  private void writeAll(Map<String, String> value) {
+    KvStore store = new KvStore(cluster.admin(), "kv");
+    for (int i = 0; i < SECRETS; i++) {
+      store.write("app/" + i, value);
+    }
+  }
+
+  private void checkCluster() {
+    Waiting.until(
+        "three nodes", LIMIT, () -> cluster.nodes().stream().allMatch(LocalNode::isUnsealed));
+    KvStore store = new KvStore(cluster.admin(), "kv");
+    for (int i = 0; i < SECRETS; i++) {
+      if (!store.read("app/" + i).equals(Optional.of(GOOD))) {
+        throw new IllegalStateException("app/" + i + " doesn't have its old value");
+      }
+    }
+  }
+
+  private void awaitEqualIndexes() {
+    Waiting.until(
+        "equal Raft indexes",
+        LIMIT,
+        () ->
+            cluster.nodes().stream()
+                    .map(node -> node.api().get("sys/leader").body().get("raft_applied_index"))
+                    .distinct()
+                    .count()
+                == 1);
+  }
+
+  private void destroy() throws IOException {
+    for (LocalNode node : cluster.nodes()) {
+      node.kill();
+      try (Stream<Path> folders = Files.list(node.dataFolder().getParent())) {
+        for (Path data :
+            folders.filter(path -> path.getFileName().toString().startsWith("data")).toList()) {
+          new ProcessBuilder("rm", "-rf", data.toString()).start().onExit().join();
+        }
+      }
+    }
+  }
+
+  private void replicate() {
+    objects(bucket)
+        .forEach(object ->
+            aws.s3()
+                .copyObject(copy ->
+                    copy.sourceBucket(bucket)
+                        .sourceKey(object.key())
+                        .destinationBucket(bucket + "-replica")
+                        .destinationKey(object.key())));
+  }
+
+  private Stream<S3Object> objects(String name) {
+    return aws.s3().listObjectsV2(list -> list.bucket(name)).contents().stream();
+  }
+
+  private void createBucket(String name) {
+    aws.s3()
+        .createBucket(create ->
+            create
+                .bucket(name)
+                .createBucketConfiguration(where -> where.locationConstraint(LocalAws.REGION)));
+  }
+
+  private Map<String, String> environment() {
+    Map<String, String> variables = new HashMap<>(aws.environment());
+    variables.put("HOME", home.path().toString());
+    variables.put("BASH_ENV", home.resolve(".bashrc").toString());
+    variables.put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
+    variables.put("AWS_CA_BUNDLE", aws.caFile().toString());
+    variables.put("TERM", "dumb");
+    return variables;
+  }
+
+  private void program(String name, String text) throws IOException {
+    String script = text.startsWith("#!") ? text : "#!/bin/bash\n" + text + "\n";
+    Path file = Files.writeString(home.folder("bin").resolve(name), script);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Override
+  public void close() {
+    hosts.close();
+    cluster.close();
+    home.close();
+  }
+}

@@ -1,0 +1,5 @@
+/** Runs the commands of docs/restore.md on real servers. */
+@NullMarked
+package vaultsnapshot.programs.drill;
+
+import org.jspecify.annotations.NullMarked;

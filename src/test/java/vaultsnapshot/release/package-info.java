@@ -1,5 +1,0 @@
-/** A program that tools/release runs. */
-@NullMarked
-package vaultsnapshot.release;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package vaultsnapshot.support.everything;
+
+import java.util.List;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.PostgresServer;
+
+/**
+ * The data of a cluster with one of everything.
+ *
+ * <pre>{@code
+ * Everything everything = Everything.create(original.admin(), database);
+ * Path snapshot = original.admin().snapshot(file);
+ * // Restore the snapshot into another cluster.
+ * assertThat(everything.differences(target.admin())).isEmpty();
+ * }</pre>
+ */
+public final class Everything {
+  private final List<Check> checks;
+
+  private Everything(List<Check> checks) {
+    this.checks = checks;
+  }
+
+  /** Fills a cluster that has no data. */
+  public static Everything create(BaoApi admin, PostgresServer database) {
+    ClusterData data = new ClusterData(admin);
+    SecretsEngines.create(data, database);
+    LoginMethods.create(data);
+    Identities.create(data);
+    SystemSettings.create(data);
+    ProductFeatures.create(data, database);
+    OddEntries.create(data);
+    if (!data.isVault()) {
+      admin.post("sys/namespaces/team");
+      admin.post("team/sys/namespaces/child");
+      ClusterData child = data.in("team/child/");
+      SecretsEngines.create(child, database);
+      LoginMethods.create(child);
+      Identities.create(child);
+      data.write("sys/quotas/rate-limit/special", "{'path':'team/','rate':1000000}");
+    }
+    return new Everything(data.checks());
+  }
+
+  /**
+   * Returns what another cluster lacks, shows differently or can't do. This changes the cluster.
+   *
+   * @param admin the other cluster's API with a root token
+   */
+  public List<Difference> differences(BaoApi admin) {
+    return checks.stream().flatMap(check -> check.compare(admin).stream()).toList();
+  }
+}

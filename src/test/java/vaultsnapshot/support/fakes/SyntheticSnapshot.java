@@ -1,0 +1,100 @@
+package vaultsnapshot.support.fakes;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import vaultsnapshot.core.archive.ArchiveWriter;
+
+/** Valid snapshots of any size, in the format of OpenBao 2.7. */
+public final class SyntheticSnapshot {
+  /** By default, Raft storage accepts entries of up to 1 MiB. */
+  private static final int MAX_VALUE_BYTES = 900_000;
+
+  private SyntheticSnapshot() {}
+
+  /**
+   * Returns a snapshot of at least {@code sizeBytes} bytes.
+   *
+   * @param index the Raft index in {@code meta.json}
+   */
+  public static byte[] ofAtLeast(long sizeBytes, long index) {
+    return ofEntries(sizeBytes, MAX_VALUE_BYTES, index);
+  }
+
+  /** Returns a snapshot of about 10 kB. */
+  public static byte[] small(long index) {
+    return ofEntries(1, 10_000, index);
+  }
+
+  private static byte[] ofEntries(long sizeBytes, int valueBytes, long index) {
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    try {
+      write(snapshot, sizeBytes, valueBytes, index);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return snapshot.toByteArray();
+  }
+
+  /** Writes a snapshot of at least {@code sizeBytes} bytes, with values of {@code valueBytes}. */
+  public static void write(OutputStream out, long sizeBytes, int valueBytes, long index)
+      throws IOException {
+    byte[] value = new byte[valueBytes];
+    new Random(42).nextBytes(value);
+    byte[] entry = entry("logical/0f1e2d3c/value".getBytes(StandardCharsets.UTF_8), value);
+    long entries = Math.ceilDiv(sizeBytes, (long) entry.length);
+    write(out, Collections.nCopies(Math.toIntExact(entries), entry), index);
+  }
+
+  /** Writes a snapshot of these results of {@link #entry}. */
+  public static void write(OutputStream out, List<byte[]> entries, long index) throws IOException {
+    long stateBytes = entries.stream().mapToLong(entry -> entry.length).sum();
+    String meta =
+        """
+        {"Version":1,"ID":"bolt-snapshot","Index":%d,"Term":3,"Peers":null,"Configuration":{"Servers":[]},\
+        "ConfigurationIndex":1,"Size":%d}
+        """
+            .formatted(index, stateBytes);
+    ArchiveWriter.write(
+        out,
+        meta,
+        stateBytes,
+        state -> {
+          for (byte[] entry : entries) {
+            state.write(entry);
+          }
+        },
+        _ -> new byte[] {1, 2, 3, 4});
+  }
+
+  /** Returns the length and the Protobuf message {@code StorageEntry{1: Key, 2: Value}}. */
+  public static byte[] entry(byte[] key, byte[] value) {
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    field(message, 1, key);
+    field(message, 2, value);
+    ByteArrayOutputStream framed = new ByteArrayOutputStream();
+    varint(framed, message.size());
+    framed.writeBytes(message.toByteArray());
+    return framed.toByteArray();
+  }
+
+  /** Writes a Protobuf field with a length. */
+  public static void field(ByteArrayOutputStream out, int number, byte[] content) {
+    varint(out, (number << 3) | 2);
+    varint(out, content.length);
+    out.writeBytes(content);
+  }
+
+  private static void varint(ByteArrayOutputStream out, int value) {
+    int remaining = value;
+    for (; remaining > 0x7f; remaining >>>= 7) {
+      out.write((remaining & 0x7f) | 0x80);
+    }
+    out.write(remaining);
+  }
+}

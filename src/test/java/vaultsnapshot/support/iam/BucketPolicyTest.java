@@ -1,0 +1,83 @@
+package vaultsnapshot.support.iam;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.template.Stack;
+
+/** Tests what the bucket policy denies, even if the caller's own policies allow everything. */
+final class BucketPolicyTest {
+  private static final String ACCOUNT = "arn:aws:iam::123456789012:";
+  private static final String ADMINISTRATOR = ACCOUNT + "role/administrator";
+  private static final String DEVELOPER = ACCOUNT + "role/developer";
+  private static final Stack STACK = ExampleStack.with(Map.of("AdministratorArns", ADMINISTRATOR));
+  private static final String BUCKET = STACK.arn("Bucket");
+  private static final String SNAPSHOT = BUCKET + "/prod/20261217T060000Z.snap";
+
+  @Test
+  void snapshotsCantBeOverwritten() {
+    AccessRequest put =
+        request(ADMINISTRATOR, "s3:PutObject", SNAPSHOT).with("s3:ObjectCreationOperation", "true");
+    assertThat(allows(put)).isFalse();
+    assertThat(allows(put.with("s3:if-none-match", "*"))).isTrue();
+    // S3 accepts no If-None-Match when a part is uploaded.
+    assertThat(allows(put.with("s3:ObjectCreationOperation", "false"))).isTrue();
+  }
+
+  @Test
+  void plainHttpIsDenied() {
+    AccessRequest get = request(ADMINISTRATOR, "s3:GetObject", SNAPSHOT);
+    assertThat(allows(get)).isTrue();
+    assertThat(allows(get.with("aws:SecureTransport", "false"))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "s3:DeleteObject",
+        "s3:DeleteObjectVersion",
+        "s3:BypassGovernanceRetention",
+        "s3:PutObjectTagging",
+        "s3:PutLifecycleConfiguration",
+        "s3:PutBucketPolicy"
+      })
+  void onlyAdministratorsDelete(String action) {
+    String resource = action.matches(".*(Configuration|Policy)") ? BUCKET : SNAPSHOT;
+    assertThat(allows(request(DEVELOPER, action, resource))).isFalse();
+    assertThat(allows(request(ADMINISTRATOR, action, resource))).isTrue();
+    assertThat(allows(request(ACCOUNT + "root", action, resource))).isTrue();
+    assertThat(allows(request(STACK.arn("SnapshotRole"), action, resource)))
+        .isEqualTo(action.equals("s3:PutObjectTagging"));
+  }
+
+  @Test
+  void functionsUseTheKeyOnlyForTheirBucket() {
+    Policies audit = Policies.of(STACK, "AuditRole");
+    AccessRequest decrypt =
+        AccessRequest.of("kms:Decrypt", STACK.arn("Key"))
+            .with("kms:ViaService", "s3.eu-central-1.amazonaws.com");
+    assertThat(audit.allow(decrypt)).isFalse();
+    assertThat(audit.allow(decrypt.with("kms:EncryptionContext:aws:s3:arn", BUCKET))).isTrue();
+    assertThat(audit.allow(decrypt.with("kms:EncryptionContext:aws:s3:arn", BUCKET + "-2")))
+        .isFalse();
+  }
+
+  private static AccessRequest request(String caller, String action, String resource) {
+    return AccessRequest.of(action, resource).with("aws:PrincipalArn", caller);
+  }
+
+  private static boolean allows(AccessRequest request) {
+    JsonObject everything =
+        JsonParser.parseString("{\"Effect\":\"Allow\",\"Action\":\"*\",\"Resource\":\"*\"}")
+            .getAsJsonObject();
+    return new Policies(List.of(everything), Policies.of(STACK, "SnapshotRole").resource())
+        .allow(request);
+  }
+}

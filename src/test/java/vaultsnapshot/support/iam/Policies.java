@@ -1,0 +1,118 @@
+package vaultsnapshot.support.iam;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.template.Stack;
+
+/**
+ * Evaluates the policies of a role and of the bucket as IAM does. LocalStack doesn't enforce them.
+ *
+ * @param identity the statements of the role's policies
+ * @param resource the statements of the bucket policy
+ */
+public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
+  /** Copies the lists. */
+  public Policies {
+    identity = List.copyOf(identity);
+    resource = List.copyOf(resource);
+  }
+
+  /** Returns the policies of a role of the stack. */
+  public static Policies of(Stack stack, String role) {
+    Stream<JsonElement> inline =
+        Stream.ofNullable(stack.properties(role).getAsJsonArray("Policies"))
+            .flatMap(policies -> policies.asList().stream());
+    Stream<JsonElement> attached =
+        stack.resources("AWS::IAM::Policy").stream()
+            .<JsonElement>map(stack::properties)
+            .filter(policy -> strings(policy, "Roles").contains(stack.name(role)));
+    return new Policies(
+        Stream.concat(inline, attached).flatMap(Policies::statements).toList(),
+        statements(stack.properties("BucketPolicy")).toList());
+  }
+
+  /** Returns whether a statement allows the request and none denies it. */
+  boolean allow(AccessRequest request) {
+    return Stream.of(identity, resource)
+            .flatMap(List::stream)
+            .noneMatch(statement -> applies(statement, "Deny", request))
+        && identity.stream().anyMatch(statement -> applies(statement, "Allow", request));
+  }
+
+  /** Returns every action that the role is allowed to use. */
+  public Set<String> allowedActions() {
+    Set<String> actions = new TreeSet<>();
+    identity.stream()
+        .filter(statement -> statement.get("Effect").getAsString().equals("Allow"))
+        .forEach(statement -> actions.addAll(strings(statement, "Action")));
+    return actions;
+  }
+
+  private static Stream<JsonObject> statements(JsonElement policy) {
+    return policy
+        .getAsJsonObject()
+        .getAsJsonObject("PolicyDocument")
+        .getAsJsonArray("Statement")
+        .asList()
+        .stream()
+        .map(JsonElement::getAsJsonObject);
+  }
+
+  private static boolean applies(JsonObject statement, String effect, AccessRequest request) {
+    JsonObject conditions =
+        Optional.ofNullable(statement.getAsJsonObject("Condition")).orElseGet(JsonObject::new);
+    return statement.get("Effect").getAsString().equals(effect)
+        && strings(statement, "Action").stream()
+            .anyMatch(action ->
+                like(action.toLowerCase(Locale.ROOT), request.action().toLowerCase(Locale.ROOT)))
+        && strings(statement, "Resource").stream()
+            .anyMatch(resource -> like(resource, request.resource()))
+        && conditions.entrySet().stream()
+            .allMatch(block ->
+                block.getValue().getAsJsonObject().keySet().stream()
+                    .allMatch(key ->
+                        holds(
+                            block.getKey(), request.values(key), strings(block.getValue(), key))));
+  }
+
+  /** See 'IAM JSON policy elements: Condition operators' in the IAM user guide. */
+  private static boolean holds(
+      String operator, Optional<List<String>> values, List<String> expected) {
+    return switch (operator) {
+      case "Null" -> expected.contains(Boolean.toString(values.isEmpty()));
+      case "Bool", "StringEquals" -> matchesAny(values, expected, String::equalsIgnoreCase);
+      case "StringLike" -> matchesAny(values, expected, Policies::like);
+      case "StringLikeIfExists" -> values.isEmpty() || matchesAny(values, expected, Policies::like);
+      case "StringNotLike" -> !matchesAny(values, expected, Policies::like);
+      case "ForAllValues:StringEquals" -> values.isEmpty() || expected.containsAll(values.get());
+      default -> throw new AssertionError("Unknown condition operator " + operator);
+    };
+  }
+
+  private static boolean matchesAny(
+      Optional<List<String>> values, List<String> expected, BiPredicate<String, String> matches) {
+    return values.stream()
+        .flatMap(List::stream)
+        .anyMatch(value -> expected.stream().anyMatch(pattern -> matches.test(pattern, value)));
+  }
+
+  private static boolean like(String pattern, String value) {
+    return value.matches(Pattern.quote(pattern).replace("*", "\\E.*\\Q"));
+  }
+
+  private static List<String> strings(JsonElement object, String name) {
+    JsonElement value = object.getAsJsonObject().get(name);
+    return value instanceof JsonArray list
+        ? list.asList().stream().map(JsonElement::getAsString).toList()
+        : Stream.ofNullable(value).map(JsonElement::getAsString).toList();
+  }
+}

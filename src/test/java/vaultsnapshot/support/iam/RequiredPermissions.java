@@ -1,0 +1,117 @@
+package vaultsnapshot.support.iam;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import mockwebserver3.RecordedRequest;
+import okhttp3.HttpUrl;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.FakeVault;
+
+/**
+ * Finds the permissions that S3 and Secrets Manager require for an HTTP request.
+ *
+ * <p>The S3 user guide lists them under 'Required permissions for Amazon S3 API operations' and
+ * 'Using server-side encryption with AWS KMS keys'.
+ *
+ * @param region the Region of both services
+ * @param key the ARN of the KMS key that encrypts the bucket and the secret
+ */
+record RequiredPermissions(String region, String key) {
+  private static final Pattern TAG =
+      Pattern.compile("<Tag><Key>(.*?)</Key><Value>(.*?)</Value></Tag>");
+  private static final Map<String, String> BUCKET_ACTIONS =
+      Map.of(
+          "versioning", "s3:GetBucketVersioning",
+          "publicAccessBlock", "s3:GetBucketPublicAccessBlock",
+          "lifecycle", "s3:GetLifecycleConfiguration",
+          "policy", "s3:GetBucketPolicy",
+          "encryption", "s3:GetEncryptionConfiguration",
+          "uploads", "s3:ListBucketMultipartUploads");
+
+  List<AccessRequest> of(RecordedRequest request) {
+    String body = FakeVault.body(request);
+    return request.getHeaders().get("X-Amz-Target") == null
+        ? ofS3(request, body)
+        : ofSecretsManager(body);
+  }
+
+  private List<AccessRequest> ofSecretsManager(String body) {
+    String secret = Json.object(body).orElseThrow().get("SecretId").getAsString();
+    return List.of(
+        AccessRequest.of("secretsmanager:GetSecretValue", secret),
+        kms("kms:Decrypt", "secretsmanager", "kms:EncryptionContext:SecretARN", secret));
+  }
+
+  private List<AccessRequest> ofS3(RecordedRequest request, String body) {
+    String[] path = request.getUrl().encodedPath().substring(1).split("/", 2);
+    String bucket = "arn:aws:s3:::" + path[0];
+    if (path.length == 1 || path[1].isEmpty()) {
+      return List.of(ofBucket(bucket, request.getUrl()));
+    }
+    String object = bucket + "/" + path[1];
+    AccessRequest write =
+        kms("kms:GenerateDataKey", "s3", "kms:EncryptionContext:aws:s3:arn", bucket);
+    AccessRequest read = kms("kms:Decrypt", "s3", "kms:EncryptionContext:aws:s3:arn", bucket);
+    String call = request.getMethod() + " " + new TreeSet<>(request.getUrl().queryParameterNames());
+    return switch (call) {
+      case "PUT []" -> List.of(put(object, request, true), write);
+      case "POST [uploads]" -> List.of(put(object, request, false), write);
+      case "PUT [partNumber, uploadId]" -> List.of(put(object, request, false), write, read);
+      case "POST [uploadId]" -> List.of(put(object, request, true), read);
+      case "DELETE [uploadId]" -> List.of(AccessRequest.of("s3:AbortMultipartUpload", object));
+      // Without s3:ListBucket, S3 answers 403 instead of 404 for a missing object.
+      case "GET []", "HEAD []" ->
+          List.of(
+              AccessRequest.of("s3:GetObject", object),
+              AccessRequest.of("s3:ListBucket", bucket),
+              read);
+      case "GET [tagging]" -> List.of(AccessRequest.of("s3:GetObjectTagging", object));
+      case "PUT [tagging]" -> List.of(tag(object, body));
+      default -> throw new AssertionError("Unknown S3 request: " + call);
+    };
+  }
+
+  private static AccessRequest ofBucket(String bucket, HttpUrl url) {
+    if (url.queryParameter("list-type") != null) {
+      return AccessRequest.of("s3:ListBucket", bucket)
+          .with("s3:prefix", Objects.requireNonNullElse(url.queryParameter("prefix"), ""));
+    }
+    return url.queryParameterNames().stream()
+        .flatMap(name -> Stream.ofNullable(BUCKET_ACTIONS.get(name)))
+        .findFirst()
+        .map(action -> AccessRequest.of(action, bucket))
+        .orElseThrow(() -> new AssertionError("Unknown S3 request for a bucket: " + url));
+  }
+
+  private static AccessRequest put(String object, RecordedRequest request, boolean creates) {
+    AccessRequest put =
+        AccessRequest.of("s3:PutObject", object)
+            .with("s3:ObjectCreationOperation", Boolean.toString(creates));
+    return request.getHeaders().get("If-None-Match") == null
+        ? put
+        : put.with("s3:if-none-match", "*");
+  }
+
+  private static AccessRequest tag(String object, String body) {
+    List<String[]> tags =
+        TAG.matcher(body).results().map(tag -> new String[] {tag.group(1), tag.group(2)}).toList();
+    AccessRequest request =
+        AccessRequest.of("s3:PutObjectTagging", object)
+            .with(
+                "s3:RequestObjectTagKeys", tags.stream().map(tag -> tag[0]).toArray(String[]::new));
+    for (String[] tag : tags) {
+      request = request.with("s3:RequestObjectTag/" + tag[0], tag[1]);
+    }
+    return request;
+  }
+
+  private AccessRequest kms(String action, String service, String contextKey, String context) {
+    return AccessRequest.of(action, key)
+        .with("kms:ViaService", service + "." + region + ".amazonaws.com")
+        .with(contextKey, context);
+  }
+}

@@ -1,0 +1,75 @@
+package vaultsnapshot.support.servers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the programs that {@code tools/install} installs. */
+public final class InstalledTools {
+  private InstalledTools() {}
+
+  /** Returns the project's root folder. */
+  public static Path projectFolder() {
+    return Path.of(System.getProperty("basedir", "")).toAbsolutePath();
+  }
+
+  /** Returns the OpenBao server. The variable {@code BAO_BINARY} selects another one. */
+  public static Path openBao() {
+    return Optional.ofNullable(System.getenv("BAO_BINARY"))
+        .filter(path -> !path.isBlank())
+        .map(Path::of)
+        .orElseGet(() -> installed("openbao", "bao"));
+  }
+
+  /** Returns HashiCorp's Vault server. */
+  static Path vault() {
+    return installed("vault", "bin/vault");
+  }
+
+  /** Returns the folder with the programs of PostgreSQL. */
+  static Path postgresql() {
+    return installed("postgresql", "bin/postgres").getParent();
+  }
+
+  public static Path zsh() {
+    return installed("zsh", "bin/zsh");
+  }
+
+  /** Returns the Python interpreter that has LocalStack. */
+  public static Path localstackPython() {
+    return installed("localstack", "bin/python");
+  }
+
+  /** Returns the Python interpreter that has SAM CLI. */
+  public static Path samPython() {
+    return installed("linters", "bin/python");
+  }
+
+  /** Returns the jar that {@code mvn -Pcli package} builds. */
+  public static Path commandLineJar() {
+    Path target = projectFolder().resolve("target");
+    try (Stream<Path> files = Files.list(target)) {
+      return files
+          .filter(file -> file.getFileName().toString().endsWith("-cli.jar"))
+          .findFirst()
+          .orElseThrow(() ->
+              new TestServerException("No -cli.jar in " + target + ". Run: mvn -Pcli package"));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private static Path installed(String tool, String file) {
+    Path path =
+        Path.of(System.getProperty("user.home"), ".cache/vault-snapshot-lambda", tool)
+            .resolve(file);
+    if (!Files.isExecutable(path)) {
+      throw new TestServerException(
+          path + " doesn't exist. Install it with this command: tools/install " + tool);
+    }
+    return path;
+  }
+}

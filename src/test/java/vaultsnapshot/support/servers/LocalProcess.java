@@ -1,0 +1,131 @@
+package vaultsnapshot.support.servers;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** A server process with a log file. */
+final class LocalProcess implements AutoCloseable {
+  private static final int LOG_TAIL_LINES = 25;
+
+  private final String name;
+  private final Path log;
+  private final Process process;
+
+  private LocalProcess(String name, Path log, Process process) {
+    this.name = name;
+    this.log = log;
+    this.process = process;
+  }
+
+  /** Starts a process that writes its output to {@code <name>.log} in the folder. */
+  static LocalProcess start(
+      String name, WorkFolder folder, List<String> command, Map<String, String> environment) {
+    Path log = folder.resolve(name + ".log");
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(folder.path().toFile())
+            .redirectErrorStream(true)
+            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.environment().putAll(environment);
+    try {
+      return new LocalProcess(name, log, folder.start(builder));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
+  /**
+   * Waits until the server is ready.
+   *
+   * @throws TestServerException with the end of the log, if the process ends or isn't ready in time
+   */
+  void awaitReady(Duration limit, BooleanSupplier ready) {
+    try {
+      Waiting.until(
+          name + " is ready",
+          limit,
+          () -> {
+            if (!process.isAlive()) {
+              throw new TestServerException(name + " ended with exit code " + process.exitValue());
+            }
+            return ready.getAsBoolean();
+          });
+    } catch (TestServerException failure) {
+      throw new TestServerException(failure.getMessage() + ". " + endOfLog(), failure);
+    }
+  }
+
+  /** Waits until the process has ended with exit code 0. */
+  void awaitSuccess(Duration limit) {
+    Waiting.until(name + " has ended", limit, () -> !process.isAlive());
+    if (process.exitValue() != 0) {
+      throw new TestServerException(
+          name + " failed with exit code " + process.exitValue() + ". " + endOfLog());
+    }
+  }
+
+  /** Returns the last lines of the log, with an introduction. */
+  String endOfLog() {
+    List<String> lines = log().lines().toList();
+    return "The end of its log:\n"
+        + String.join(
+            "\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
+  }
+
+  /** Sends a signal, such as {@code STOP}. */
+  void signal(String signal) {
+    run("kill", "-" + signal, Long.toString(process.pid()));
+  }
+
+  /** Makes writes fail beyond this size of a file. */
+  void limitFileSize(long bytes) {
+    run("prlimit", "--pid=" + process.pid(), "--fsize=" + bytes);
+  }
+
+  private static void run(String... command) {
+    try {
+      if (new ProcessBuilder(command).inheritIO().start().waitFor() != 0) {
+        throw new TestServerException(String.join(" ", command) + " failed");
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  BufferedReader openLog() throws IOException {
+    return Files.newBufferedReader(log);
+  }
+
+  String log() {
+    try {
+      return Files.readString(log);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /** Kills the process with SIGKILL and waits until it has ended. */
+  @Override
+  public void close() {
+    process.destroyForcibly();
+    try {
+      process.waitFor();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package vaultsnapshot.support.servers;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import okhttp3.tls.HeldCertificate;
+
+/** A running LocalStack, either a process or a Docker container. */
+interface LocalstackServer extends AutoCloseable {
+  Duration START_LIMIT = Duration.ofMinutes(2);
+
+  /** Returns the https address of all services. */
+  URI endpoint();
+
+  @Override
+  void close();
+
+  /** Returns key and certificate as PEM. LocalStack reads both from one file. */
+  static String pem(HeldCertificate certificate) {
+    return certificate.privateKeyPkcs8Pem() + certificate.certificatePem();
+  }
+
+  static boolean isReady(URI endpoint, LocalCa ca) {
+    try (HttpClient client = HttpClient.newBuilder().sslContext(ca.sslContext()).build()) {
+      HttpRequest request =
+          HttpRequest.newBuilder(endpoint.resolve("/_localstack/health"))
+              .timeout(Duration.ofSeconds(5))
+              .build();
+      return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+    } catch (IOException starting) {
+      return false;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

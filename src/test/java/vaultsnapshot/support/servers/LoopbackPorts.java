@@ -1,0 +1,69 @@
+package vaultsnapshot.support.servers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Finds free TCP ports on 127.0.0.1.
+ *
+ * <p>Test processes that run at the same time never get the same port. Each one locks the byte at
+ * the port's number in a shared file until it ends.
+ */
+final class LoopbackPorts {
+  private static final int FIRST = 20_000;
+
+  /** Linux and macOS use higher ports for outgoing connections. */
+  private static final int LAST = 32_000;
+
+  private static final FileChannel LOCKS = openLocks();
+  private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+
+  private LoopbackPorts() {}
+
+  /** Returns different free ports. */
+  static synchronized List<Integer> free(int count) {
+    List<Integer> ports = new ArrayList<>();
+    while (ports.size() < count) {
+      next = next < LAST ? next + 1 : FIRST;
+      if (isFree(next)) {
+        ports.add(next);
+      }
+    }
+    return ports;
+  }
+
+  private static boolean isFree(int port) {
+    try {
+      if (LOCKS.tryLock(port, 1, false) == null) {
+        return false;
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      return socket.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+
+  private static FileChannel openLocks() {
+    String user = System.getProperty("user.name");
+    try {
+      return FileChannel.open(
+          Path.of(System.getProperty("java.io.tmpdir"), "vault-snapshot-ports-" + user),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.WRITE);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+}

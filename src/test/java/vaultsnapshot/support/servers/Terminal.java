@@ -1,0 +1,59 @@
+package vaultsnapshot.support.servers;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Runs commands in a terminal and types the answers to their questions. */
+public final class Terminal {
+  /** The answer that presses Ctrl-C. */
+  public static final String CTRL_C = "\u0003";
+
+  private final Path folder;
+  private final Map<String, String> environment;
+
+  /** Keeps a file with the commands in {@code folder}, and runs them there. */
+  public Terminal(Path folder, Map<String, String> environment) {
+    this.folder = folder;
+    this.environment = environment;
+  }
+
+  /**
+   * Runs {@code commands} in a new shell, which ends at the first one that fails.
+   *
+   * @param answers gets the output so far and returns what to type, or nothing
+   * @return the output
+   */
+  public String run(String commands, Function<String, String> answers)
+      throws IOException, InterruptedException {
+    Path script = Files.writeString(folder.resolve("commands"), commands);
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                "timeout", "300", "script", "-qefc", "exec bash -e " + script, "/dev/null")
+            .directory(folder.toFile())
+            .redirectErrorStream(true);
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    Process process = builder.start();
+    StringBuilder output = new StringBuilder();
+    try (Reader reader = process.inputReader();
+        var input = process.outputWriter()) {
+      for (int next = reader.read(); next >= 0; next = reader.read()) {
+        output.append((char) next);
+        String answer = next == ' ' ? answers.apply(output.toString()) : "";
+        if (!answer.isEmpty()) {
+          input.write(answer.equals(CTRL_C) ? answer : answer + "\n");
+          input.flush();
+        }
+      }
+    }
+    if (process.waitFor() != 0) {
+      throw new IllegalStateException(
+          "These commands failed:\n" + commands + "\nOutput:\n" + output);
+    }
+    return output.toString();
+  }
+}
