@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import vaultsnapshot.cli.selection.CatalogConnection;
@@ -123,15 +122,12 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
   /**
    * Takes a snapshot of the cluster into {@code file}, and decrypts it. The caller closes the
    * result.
-   *
-   * @param known the keys to try before the user is asked
    */
   static OpenSnapshot open(
-      CommandContext context, VaultSession cluster, StagedFile file, List<byte[]> known)
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return SnapshotUnsealer.unseal(
-        context, new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY, known);
+    return unsealer.unseal(new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY);
   }
 
   private static void download(CommandContext context, VaultSession cluster, OutputStream out)

@@ -6,7 +6,6 @@ import java.net.URI;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -91,8 +90,7 @@ final class RecoverCommand implements Callable<Integer> {
   /** With {@code --whole}, these open all snapshots. */
   private Optional<OpenSnapshot> presentKeys = Optional.empty();
 
-  /** The keys that opened the last snapshot. */
-  private List<byte[]> unsealKeys = List.of();
+  private final SnapshotUnsealer unsealer;
 
   /** When the last snapshot was taken. */
   private Instant takenAt = Instant.EPOCH;
@@ -102,7 +100,8 @@ final class RecoverCommand implements Callable<Integer> {
 
   RecoverCommand(CommandContext context) {
     this.context = context;
-    this.wholeMounts = new WholeMounts(context);
+    this.unsealer = new SnapshotUnsealer(context);
+    this.wholeMounts = new WholeMounts(context, unsealer);
   }
 
   @Override
@@ -139,7 +138,7 @@ final class RecoverCommand implements Callable<Integer> {
       return recover(request, cluster, vault) ? ExitCode.SUCCESS : ExitCode.FAILED;
     } finally {
       presentKeys.ifPresent(OpenSnapshot::close);
-      unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
+      unsealer.close();
     }
   }
 
@@ -177,17 +176,13 @@ final class RecoverCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     takenAt = sealed.takenAt();
     if (presentKeys.isPresent()) {
-      return sealed.unsealWith(presentKeys.get());
+      return unsealer.unsealWith(sealed, presentKeys.get());
     }
     Optional<String> otherKey = KmsKeyChange.describe(context, file.location(), sealed.seal());
     if (otherKey.isPresent() && !isConfirmed(otherKey.get() + "\nUse this snapshot? [y/N]")) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }
-    OpenSnapshot opened = SnapshotUnsealer.unseal(context, sealed, "unseal key", unsealKeys);
-    unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
-    unsealKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
-
-    return opened;
+    return unsealer.unseal(sealed, "unseal key");
   }
 
   /**

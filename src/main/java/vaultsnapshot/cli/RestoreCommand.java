@@ -3,7 +3,6 @@ package vaultsnapshot.cli;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,7 +25,6 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.contents.KmsSealKey;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.SnapshotOrigin;
@@ -47,6 +45,7 @@ import vaultsnapshot.recovery.restore.TargetCluster;
         "The command verifies the snapshot, asks for unseal keys if it needs any, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
 final class RestoreCommand implements Callable<Integer> {
   private final CommandContext context;
+  private final SnapshotUnsealer unsealer;
 
   @Parameters(paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
   private String argument = "";
@@ -81,6 +80,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   RestoreCommand(CommandContext context) {
     this.context = context;
+    this.unsealer = new SnapshotUnsealer(context);
   }
 
   @Override
@@ -89,7 +89,8 @@ final class RestoreCommand implements Callable<Integer> {
     if (copy && move) {
       throw HostConfirmation.refused("--copy and --move", "can't be used together");
     }
-    try (VaultClient vault = connect();
+    try (unsealer;
+        VaultClient vault = connect();
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       TargetCluster target = TargetCluster.read(cluster);
@@ -128,7 +129,7 @@ final class RestoreCommand implements Callable<Integer> {
   private boolean canRewriteWithKms(RestorePlan plan) {
     return !newCluster
         && plan.source() != RestorePlan.Source.TARGET
-        && new KmsSealKey(context.err()).opens(plan.origin().seal());
+        && unsealer.opensWithoutAsking(plan.origin().seal());
   }
 
   /** Asks for all keys before the questions whose answers appear on the screen. */
@@ -147,7 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
       if (copy) {
         plan.requireOtherCluster(source);
       }
-      try (OpenSnapshot target = PresentData.open(context, cluster, present, source.unsealKeys())) {
+      try (OpenSnapshot target = PresentData.open(context, cluster, present, unsealer)) {
         Purpose purpose = isCopy(snapshot, plan) ? Purpose.COPY : Purpose.MOVE;
         replaceData(
             cluster,
@@ -161,7 +162,7 @@ final class RestoreCommand implements Callable<Integer> {
   private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
     SealedSnapshot sealed = file.read();
     KmsKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
-    return SnapshotUnsealer.unseal(context, sealed, "the snapshot's unseal key", List.of());
+    return unsealer.unseal(sealed, "the snapshot's unseal key");
   }
 
   private boolean isUndecided(RestorePlan plan) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.core.stream.StagedFile;
@@ -32,6 +33,7 @@ import vaultsnapshot.recovery.restore.TargetCluster;
 final class WholeMounts {
 
   private final CommandContext context;
+  private final SnapshotUnsealer unsealer;
 
   @Option(
       names = "--confirm",
@@ -44,8 +46,9 @@ final class WholeMounts {
       description = "Go on although writes during the pause are lost.")
   private boolean mayLoseWrites;
 
-  WholeMounts(CommandContext context) {
+  WholeMounts(CommandContext context, SnapshotUnsealer unsealer) {
     this.context = context;
+    this.unsealer = unsealer;
   }
 
   /**
@@ -54,7 +57,7 @@ final class WholeMounts {
    */
   OpenSnapshot presentKeys(VaultClient vault) throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(context.temporaryFolder())) {
-      return PresentData.open(context, logIn(vault), fresh, List.of());
+      return PresentData.open(context, logIn(vault), fresh, unsealer);
     }
   }
 
@@ -72,7 +75,7 @@ final class WholeMounts {
         new PausedRestore(
             cluster, target, context.temporaryFolder(), mayLoseWrites, context::print);
     try (StagedFile fresh = StagedFile.createIn(context.temporaryFolder());
-        OpenSnapshot present = PresentData.open(context, cluster, fresh, older.unsealKeys())) {
+        OpenSnapshot present = PresentData.open(context, cluster, fresh, unsealer)) {
       MountMerge merge = new MountMerge(present, older, namespace, mounts);
       RestoredMount.requirePlugins(target.plugins(), mounts);
       printPlan(takenAt, mounts);

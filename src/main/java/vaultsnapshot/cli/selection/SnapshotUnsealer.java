@@ -1,55 +1,100 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.EnteredKeys;
 import vaultsnapshot.recovery.contents.KmsSealKey;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.WrongKeyException;
 
-/** Decrypts a snapshot with the keys that unseal its cluster. */
-public final class SnapshotUnsealer {
+/**
+ * Decrypts the snapshots of one command with the keys that unseal their clusters. It asks for keys
+ * only if the last ones don't fit. Closing it erases them.
+ */
+public final class SnapshotUnsealer implements AutoCloseable {
   /** Asks for the keys of the cluster whose data is replaced, not for those of the snapshot. */
   public static final String OWN_KEY = "the cluster's own unseal key";
 
-  private SnapshotUnsealer() {}
+  private final CommandContext context;
+  private final Set<String> shownKmsKeys = new HashSet<>();
+  private final KmsSealKey kms = new KmsSealKey(this::showKmsKey);
+  private List<byte[]> lastKeys = List.of();
 
-  /** Decrypts a snapshot. The caller closes it. */
+  public SnapshotUnsealer(CommandContext context) {
+    this.context = context;
+  }
+
+  /** Decrypts a command's only snapshot. The caller closes it. */
   public static OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
       throws IOException, InterruptedException {
-    return unseal(context, snapshot, "unseal key", List.of());
+    try (SnapshotUnsealer unsealer = new SnapshotUnsealer(context)) {
+      return unsealer.unseal(snapshot, "unseal key");
+    }
   }
 
   /**
    * Decrypts a snapshot. The caller closes it.
    *
    * @param keyName what to ask for, such as {@code unseal key}
-   * @param known the keys that opened another snapshot. They are tried first
    */
-  public static OpenSnapshot unseal(
-      CommandContext context, SealedSnapshot snapshot, String keyName, List<byte[]> known)
+  public OpenSnapshot unseal(SealedSnapshot snapshot, String keyName)
       throws IOException, InterruptedException {
-    if (!known.isEmpty()) {
+    if (!lastKeys.isEmpty()) {
       try {
-        return snapshot.unseal(known);
+        return snapshot.unseal(lastKeys);
       } catch (WrongKeyException otherKeys) {
         // The user enters them.
       }
     }
-    return switch (snapshot.sealType()) {
-      case "shamir", "static" -> unsealWithEnteredKeys(context, snapshot, keyName);
-      case "awskms" -> snapshot.unseal(new KmsSealKey(context.err()));
-      default ->
-          throw new ExplainedException(
-              "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
-                  .formatted(snapshot.sealType()));
-    };
+    OpenSnapshot opened =
+        switch (snapshot.sealType()) {
+          case "shamir", "static" -> unsealWithEnteredKeys(context, snapshot, keyName);
+          case "awskms" -> snapshot.unseal(kms);
+          default ->
+              throw new ExplainedException(
+                  "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
+                      .formatted(snapshot.sealType()));
+        };
+    close();
+    lastKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
+    return opened;
+  }
+
+  /**
+   * Decrypts an older snapshot of a cluster with its present keys, also after a rekey. The caller
+   * closes it.
+   */
+  public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot present) throws IOException {
+    return older.unsealWith(present);
+  }
+
+  /** Returns whether the user's credentials open snapshots with this seal. */
+  public boolean opensWithoutAsking(Seal seal) {
+    return kms.opens(seal);
+  }
+
+  /** The ARN comes from the archive, so the user must check that it's the cluster's key. */
+  private void showKmsKey(String arn) {
+    if (shownKmsKeys.add(arn)) {
+      context.note("Decrypting with KMS key " + Printable.line(arn));
+    }
+  }
+
+  @Override
+  public void close() {
+    lastKeys.forEach(key -> Arrays.fill(key, (byte) 0));
+    lastKeys = List.of();
   }
 
   private static OpenSnapshot unsealWithEnteredKeys(

@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import software.amazon.awssdk.arns.Arn;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -11,10 +11,13 @@ import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.KmsClientBuilder;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
 
-/** Decrypts with the AWS KMS key of a cluster that has auto-unseal. */
-public record KmsSealKey(PrintStream err) implements SealKeyUnwrapper {
+/**
+ * Decrypts with the AWS KMS key of a cluster that has auto-unseal.
+ *
+ * @param beforeUse receives the key's ARN before each request
+ */
+public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper {
   @Override
   public byte[] unwrap(String keyArn, byte[] wrappedKey) throws IOException {
     if (keyArn.contains(":key/mrk-")) {
@@ -58,8 +61,7 @@ public record KmsSealKey(PrintStream err) implements SealKeyUnwrapper {
   }
 
   private byte[] decrypt(KmsClient kms, String keyArn, byte[] wrappedKey) {
-    // The ARN comes from the archive, so the user must check that it's the cluster's key.
-    err.println("Decrypting with KMS key " + Printable.line(keyArn));
+    beforeUse.accept(keyArn);
     return kms.decrypt(
             request -> request.keyId(keyArn).ciphertextBlob(SdkBytes.fromByteArray(wrappedKey)))
         .plaintext()

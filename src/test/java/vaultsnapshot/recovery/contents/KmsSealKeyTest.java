@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
@@ -24,9 +21,7 @@ final class KmsSealKeyTest {
   private static final String LOST = "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234";
   private static final String REPLICA = "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234";
 
-  private final KmsSealKey key =
-      new KmsSealKey(
-          new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+  private final KmsSealKey key = new KmsSealKey(_ -> {});
 
   @AutoClose private final MockWebServer kms = new MockWebServer();
   private Map<String, String> properties = Map.of();
