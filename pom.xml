@@ -25,6 +25,7 @@
     <aws-lambda-events.version>3.16.1</aws-lambda-events.version>
     <aws-lambda-runtime-client.version>2.9.0</aws-lambda-runtime-client.version>
     <aws-lambda-serialization.version>1.2.0</aws-lambda-serialization.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -38,7 +39,6 @@
     <archunit.version>1.5.0</archunit.version>
     <okhttp.version>5.5.1</okhttp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <commons-compress.version>1.28.0</commons-compress.version>
     <snakeyaml.version>2.7</snakeyaml.version>
 
     <surefire.version>3.6.1</surefire.version>
@@ -183,6 +183,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Vault compresses entities and groups with Snappy. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>${commons-compress.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The SDK needs these for profiles with role_arn, IAM Identity Center and `aws login`. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -263,12 +270,6 @@
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-tls</artifactId>
       <version>${okhttp.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-      <version>${commons-compress.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

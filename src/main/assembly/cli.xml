@@ -50,6 +50,10 @@
       <scope>provided</scope>
       <includes>
         <include>info.picocli:picocli:*</include>
+        <include>org.apache.commons:commons-compress:*</include>
+        <include>org.apache.commons:commons-lang3:*</include>
+        <include>commons-codec:commons-codec:*</include>
+        <include>commons-io:commons-io:*</include>
         <include>software.amazon.awssdk:kms:*</include>
         <include>software.amazon.awssdk:sts:*</include>
         <include>software.amazon.awssdk:sso:*</include>
