@@ -66,6 +66,10 @@ public final class SnapshotUnsealer implements AutoCloseable {
                   "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
                       .formatted(snapshot.sealType()));
         };
+    if (!opened.isAuthentic()) {
+      context.note(
+          "The snapshot's checksums are sealed with another KMS key than its data. If the cluster never had both keys, the snapshot is forged.");
+    }
     close();
     lastKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
     return opened;
@@ -76,7 +80,14 @@ public final class SnapshotUnsealer implements AutoCloseable {
    * closes it.
    */
   public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot present) throws IOException {
-    return older.unsealWith(present);
+    OpenSnapshot opened = older.unsealWith(present, kms);
+    if (!opened.isAuthentic()) {
+      context.note(
+          Printable.line(
+              "The snapshot names the seal '%s', whose key isn't available. If the cluster never had that seal and key, the snapshot is forged."
+                  .formatted((older.sealType() + " " + older.seal().keyId()).strip())));
+    }
+    return opened;
   }
 
   /** Returns whether the user's credentials open snapshots with this seal. */

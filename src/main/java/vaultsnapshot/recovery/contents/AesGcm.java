@@ -4,6 +4,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -23,7 +24,7 @@ final class AesGcm {
    */
   static Optional<byte[]> decrypt(byte[] key, byte[] message, int start, byte[] additionalData) {
     int ciphertext = start + NONCE_BYTES;
-    if (message.length < ciphertext + TAG_BYTES) {
+    if (message.length < ciphertext + TAG_BYTES || !Set.of(16, 24, 32).contains(key.length)) {
       return Optional.empty();
     }
     try {

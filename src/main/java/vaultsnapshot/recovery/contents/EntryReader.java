@@ -58,7 +58,7 @@ public final class EntryReader implements Closeable {
   }
 
   /** Moves to the entry with this key. Entries are sorted, so earlier ones can't be found. */
-  boolean find(String key) throws IOException {
+  public boolean find(String key) throws IOException {
     return next(key) && key().equals(key);
   }
 

@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
@@ -44,8 +45,23 @@ public final class Keyring implements AutoCloseable {
     original.keys.forEach((term, key) -> keys.put(term, key.clone()));
   }
 
+  /** Returns the key in an entry that contains a single one, and erases {@code content}. */
+  static byte[] keyIn(String entryKey, byte[] content) throws IOException {
+    byte[] key =
+        Base64.getDecoder().decode(Json.text(parse(entryKey, content), "Value").orElse(""));
+    Arrays.fill(content, (byte) 0);
+    return key;
+  }
+
+  /** Returns whether this keyring has all keys of an earlier one. */
+  boolean contains(Keyring earlier) {
+    return !earlier.keys.isEmpty()
+        && earlier.keys.entrySet().stream()
+            .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
+  }
+
   /** Key numbers are small, so encrypted values begin with 0. Unencrypted values are text. */
-  static boolean isEncrypted(byte[] value) {
+  public static boolean isEncrypted(byte[] value) {
     return value.length > HEADER_BYTES && value[0] == 0;
   }
 

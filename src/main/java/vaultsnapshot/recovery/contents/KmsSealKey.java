@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.contents;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.Consumer;
-import software.amazon.awssdk.arns.Arn;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
@@ -18,8 +19,15 @@ import vaultsnapshot.core.errors.ExplainedException;
  * @param beforeUse receives the key's ARN before each request
  */
 public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper {
+  private static final Pattern ARN = Pattern.compile("arn:[^:]+:kms:([a-z0-9-]+):[^:]*:.+");
+
   @Override
   public byte[] unwrap(String keyArn, byte[] wrappedKey) throws IOException {
+    Matcher arn = ARN.matcher(keyArn);
+    if (!arn.matches()) {
+      throw new ExplainedException(
+          "The snapshot names no valid KMS key, so it can't be decrypted. Use another snapshot.");
+    }
     if (keyArn.contains(":key/mrk-")) {
       // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
       try (KmsClient kms = client().build()) {
@@ -29,11 +37,10 @@ public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper
         // The key's own Region follows.
       }
     }
-    Region region = Region.of(Arn.fromString(keyArn).region().orElseThrow());
-    try (KmsClient kms = client().region(region).build()) {
+    try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
       return decrypt(kms, keyArn, wrappedKey);
     } catch (SdkException failure) {
-      throw new ExplainedException(
+      throw new UnavailableKeyException(
           "AWS KMS didn't decrypt the snapshot's key: %s. Check that your AWS credentials allow kms:Decrypt on %s%s"
               .formatted(
                   failure.getMessage(),

@@ -11,20 +11,20 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 
 /** Reads the metadata of a KV v2 secret, which is Vault's protobuf message {@code KeyMetadata}. */
-final class KvMetadata {
+public final class KvMetadata {
   private final ProtobufMessage message;
 
-  KvMetadata(byte[] content) {
+  public KvMetadata(byte[] content) {
     this.message = ProtobufMessage.parse(content);
   }
 
   /** Returns the secret's path below its mount. */
-  String name() {
+  public String name() {
     return message.text(1);
   }
 
   /** Returns 0 if the secret has no version yet. */
-  long currentVersion() {
+  public long currentVersion() {
     return message.number(3);
   }
 
@@ -34,7 +34,7 @@ final class KvMetadata {
    *
    * @param takenAt the archive's time, which is rounded to seconds
    */
-  boolean isDeleted(Instant takenAt) {
+  public boolean isDeleted(Instant takenAt) {
     Optional<ProtobufMessage> current = version(currentVersion());
     if (current.isEmpty() || current.get().number(3) != 0) {
       return true;
@@ -51,7 +51,7 @@ final class KvMetadata {
   }
 
   /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
-  List<Long> readableVersions() {
+  public List<Long> readableVersions() {
     return message.messages(2).stream()
         .filter(version -> version.message(2).number(3) == 0)
         .map(version -> version.number(1))
@@ -60,7 +60,7 @@ final class KvMetadata {
   }
 
   /** Returns the {@code metadata} that Vault's API returns for this version, if it exists. */
-  Optional<JsonObject> describe(long number) {
+  public Optional<JsonObject> describe(long number) {
     return version(number).map(version -> describe(number, version));
   }
 
@@ -74,12 +74,12 @@ final class KvMetadata {
   }
 
   /** Returns when a version was written, or an empty text if it doesn't exist. */
-  String createdTime(long number) {
+  public String createdTime(long number) {
     return describe(number).map(version -> version.get("created_time").getAsString()).orElse("");
   }
 
   /** Returns the custom metadata and all settings, as the API has them. */
-  JsonObject settings() {
+  public JsonObject settings() {
     JsonObject settings = settings(message, 7);
     settings.add("custom_metadata", custom());
     return settings;
@@ -90,7 +90,7 @@ final class KvMetadata {
    *
    * @param firstField the number of the message's field {@code max_versions}
    */
-  static JsonObject settings(ProtobufMessage message, int firstField) {
+  public static JsonObject settings(ProtobufMessage message, int firstField) {
     return Json.of(
         "max_versions", message.number(firstField),
         "cas_required", message.number(firstField + 1) > 0,
@@ -113,7 +113,7 @@ final class KvMetadata {
   }
 
   /** Formats a timestamp as Vault does. A missing one is an empty text. */
-  static String time(ProtobufMessage timestamp) {
+  public static String time(ProtobufMessage timestamp) {
     Instant time = instant(timestamp);
     return time.equals(Instant.EPOCH)
         ? ""

@@ -17,7 +17,7 @@ public record KvMount(String path, String storage, boolean versioned) {
   public static final String V2 = "KV v2";
 
   /** Returns the engine if it is a KV engine. */
-  static Optional<KvMount> of(Mount engine, Namespace namespace) {
+  public static Optional<KvMount> of(Mount engine, Namespace namespace) {
     String folder = namespace.folderOf(engine);
     return switch (engine(engine.description())) {
       case V1 -> Optional.of(new KvMount(engine.path(), folder, false));
@@ -44,7 +44,7 @@ public record KvMount(String path, String storage, boolean versioned) {
   }
 
   /** Returns the key prefix of the entries that contain the secrets' names. */
-  String namePrefix() {
+  public String namePrefix() {
     return versioned ? storage + "metadata/" : storage;
   }
 }

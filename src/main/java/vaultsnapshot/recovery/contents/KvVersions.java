@@ -19,7 +19,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  * Reads the data of a KV v2 engine. Each version is in an entry of its own, whose key is a salted
  * hash. The names stand before the salt, and the salt before the versions.
  */
-final class KvVersions {
+public final class KvVersions {
   private static final byte[] NO_DATA = "null".getBytes(StandardCharsets.US_ASCII);
 
   private final Namespace namespace;
@@ -124,7 +124,7 @@ final class KvVersions {
   }
 
   /** Returns the key of the entry with a version's data. */
-  static String key(KvMount mount, String salt, String name, long version) {
+  public static String key(KvMount mount, String salt, String name, long version) {
     String hash = sha256(salt + name + "|" + version);
     return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }

@@ -21,6 +21,10 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
  * @param rootKeyMessage that entry's message, which the seal encrypted
  * @param sealKey the AES key of that message
  * @param unsealKeys the keys that the user entered; none with KMS
+ * @param unwrapper the seal's key, for other messages that contain an encrypted AES key
+ * @param seals the seal of the root key, and that of the checksums
+ * @param isAuthentic whether the sealed checksums show that the cluster wrote the archive. It is
+ *     false if they name a key that isn't available, or isn't known to be the cluster's
  */
 @SuppressWarnings("ArrayRecordComponent") // Keys can be erased only in arrays.
 public record OpenSnapshot(
@@ -30,9 +34,28 @@ public record OpenSnapshot(
     byte[] rootKeys,
     SealedMessage rootKeyMessage,
     byte[] sealKey,
-    List<byte[]> unsealKeys)
+    List<byte[]> unsealKeys,
+    SealKeyUnwrapper unwrapper,
+    List<Seal> seals,
+    boolean isAuthentic)
     implements AutoCloseable {
   public static final String CLUSTER = "core/cluster/local/info";
+
+  /** Opens another snapshot of the cluster with a copy of these keys. */
+  OpenSnapshot keysFor(
+      SealedSnapshot.Archive other, SortedMap<String, byte[]> itsEntries, boolean isAuthentic) {
+    return new OpenSnapshot(
+        other,
+        itsEntries,
+        new Keyring(keyring),
+        rootKeys.clone(),
+        rootKeyMessage,
+        sealKey.clone(),
+        unsealKeys.stream().map(byte[]::clone).toList(),
+        unwrapper,
+        seals,
+        isAuthentic);
+  }
 
   /** Returns all secrets engines and login methods. */
   public List<Mount> mounts() throws IOException {

@@ -21,7 +21,7 @@ public final class ProtobufMessage {
    *
    * @throws BufferUnderflowException if the message has another format
    */
-  static ProtobufMessage parse(byte[] bytes) {
+  public static ProtobufMessage parse(byte[] bytes) {
     ProtobufMessage message = new ProtobufMessage();
     ByteBuffer rest = ByteBuffer.wrap(bytes);
     while (rest.hasRemaining()) {
@@ -41,24 +41,24 @@ public final class ProtobufMessage {
     return message;
   }
 
-  long number(int field) {
+  public long number(int field) {
     return numbers.getOrDefault(field, 0L);
   }
 
-  byte[] bytes(int field) {
+  public byte[] bytes(int field) {
     return texts.getOrDefault(field, List.of(new byte[0])).getLast();
   }
 
-  String text(int field) {
+  public String text(int field) {
     return new String(bytes(field), StandardCharsets.UTF_8);
   }
 
-  ProtobufMessage message(int field) {
+  public ProtobufMessage message(int field) {
     return parse(bytes(field));
   }
 
   /** Returns a repeated field. Map entries are messages with the key in field 1, the value in 2. */
-  List<ProtobufMessage> messages(int field) {
+  public List<ProtobufMessage> messages(int field) {
     return texts.getOrDefault(field, List.of()).stream().map(ProtobufMessage::parse).toList();
   }
 

@@ -19,12 +19,22 @@ public record SealedMessage(byte[] bytes) {
 
   /** Returns whether Vault Enterprise wrote the message. It adds text around it. */
   boolean isFromEnterprise() {
+    return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
+  }
+
+  boolean isWellFormed() {
     try {
-      ProtobufMessage.parse(bytes);
-      return bytes.length > 0 && bytes[0] == 'm';
-    } catch (BufferUnderflowException otherFormat) {
+      ProtobufMessage.parse(bytes).message(KEY_INFORMATION);
       return true;
+    } catch (BufferUnderflowException otherFormat) {
+      return false;
     }
+  }
+
+  /** Returns whether the message has an AES key of its own, which a service must decrypt. */
+  boolean hasWrappedKey() {
+    return isWellFormed()
+        && ProtobufMessage.parse(bytes).message(KEY_INFORMATION).bytes(5).length > 0;
   }
 
   /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
@@ -40,6 +50,9 @@ public record SealedMessage(byte[] bytes) {
 
   /** Returns the content, or nothing if the key is wrong. */
   Optional<byte[]> decrypt(byte[] key) {
+    if (!isWellFormed()) {
+      return Optional.empty();
+    }
     ProtobufMessage message = ProtobufMessage.parse(bytes);
     byte[] nonce = message.bytes(NONCE);
     byte[] ciphertext = message.bytes(CIPHERTEXT);

@@ -3,17 +3,14 @@ package vaultsnapshot.recovery.contents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 
@@ -34,8 +31,7 @@ public final class SealedSnapshot {
   private final Archive archive;
   private final Instant takenAt;
   private final SortedMap<String, byte[]> entries = new TreeMap<>();
-  private final byte[] checksums;
-  private final byte[] sealedChecksums;
+  private final SealedChecksums checksums;
 
   /** Reads the entries that are needed to decrypt the others. */
   public SealedSnapshot(Archive archive) throws IOException {
@@ -48,8 +44,9 @@ public final class SealedSnapshot {
           entries.put(key, reader.value());
         }
       }
-      checksums = reader.archive().readSums();
-      sealedChecksums = reader.archive().readSealedSums();
+      checksums =
+          new SealedChecksums(
+              reader.archive().readSums(), new SealedMessage(reader.archive().readSealedSums()));
     }
   }
 
@@ -79,9 +76,18 @@ public final class SealedSnapshot {
     return Seal.of(sealType(), rootKeyMessage());
   }
 
+  SealedChecksums checksums() {
+    return checksums;
+  }
+
+  /** Returns {@link #seal}, unless the seal got another key while the server was running. */
+  Seal sealOfChecksums() throws IOException {
+    return Seal.of(sealType(), checksums.message());
+  }
+
   /** Clusters from before Vault 1.3 store no root key until their first rekey. */
   private SealedMessage rootKeyMessage() {
-    return new SealedMessage(entries.getOrDefault(ROOT_KEY, sealedChecksums));
+    return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
   }
 
   /** Returns the number of unseal keys that {@link #unseal} needs. */
@@ -126,7 +132,7 @@ public final class SealedSnapshot {
             .orElseThrow(() ->
                 new WrongKeyException(
                     "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them."));
-    checkSealedChecksums(sealKey);
+    checksums.check(sealKey);
     // The root keys are a JSON array with one base64 string.
     byte[] rootKeys =
         entries.containsKey(ROOT_KEY) ? content : jsonArray(Base64.getEncoder().encode(key));
@@ -141,35 +147,39 @@ public final class SealedSnapshot {
           rootKeys,
           message,
           key,
-          unsealKeys.stream().map(byte[]::clone).toList());
+          unsealKeys.stream().map(byte[]::clone).toList(),
+          sealKey,
+          List.of(seal(), sealOfChecksums()),
+          // Anybody can seal checksums with a KMS key of their own.
+          !checksums.message().hasWrappedKey() || seal().hasKeyOf(sealOfChecksums()));
     } finally {
       Arrays.fill(rootKey, (byte) 0);
     }
   }
 
-  /**
-   * Decrypts the snapshot with the keys of a newer one of the same cluster. This also works if the
-   * cluster was rekeyed since, because its keyring still has all earlier keys.
-   *
-   * @throws ExplainedException if it is another cluster
-   */
+  /** Like {@link #unsealWith(OpenSnapshot, SealKeyUnwrapper)}, with the seal of {@code newer}. */
   public OpenSnapshot unsealWith(OpenSnapshot newer) throws IOException {
-    OpenSnapshot opened =
-        new OpenSnapshot(
-            archive,
-            entries,
-            new Keyring(newer.keyring()),
-            newer.rootKeys().clone(),
-            newer.rootKeyMessage(),
-            newer.sealKey().clone(),
-            newer.unsealKeys().stream().map(byte[]::clone).toList());
-    try {
-      opened.mounts();
-    } catch (DamagedArchiveException otherKeys) {
-      opened.close();
-      throw new ExplainedException(OTHER_CLUSTER, otherKeys);
+    return unsealWith(newer, newer.unwrapper());
+  }
+
+  /**
+   * Checks that the cluster wrote this archive, and decrypts it with the keys of a newer snapshot
+   * of the same cluster. This also works after a rekey, because the keyring has all earlier keys.
+   *
+   * @param external the keys outside the cluster, in case that this snapshot's seal has one
+   * @throws ExplainedException if it is another cluster
+   * @throws DamagedArchiveException if the archive was changed
+   */
+  public OpenSnapshot unsealWith(OpenSnapshot newer, SealKeyUnwrapper external) throws IOException {
+    try (OpenSnapshot unchecked = newer.keysFor(archive, entries, false)) {
+      try {
+        unchecked.mounts();
+      } catch (DamagedArchiveException otherKeys) {
+        throw new ExplainedException(OTHER_CLUSTER, otherKeys);
+      }
+      boolean isAuthentic = new OlderSnapshotCheck(this, unchecked, newer, external).isAuthentic();
+      return newer.keysFor(archive, entries, isAuthentic);
     }
-    return opened;
   }
 
   private static byte[] jsonArray(byte[] text) {
@@ -178,23 +188,6 @@ public final class SealedSnapshot {
         .put(text)
         .put(new byte[] {'"', ']'})
         .array();
-  }
-
-  /** An attacker who changes the archive can recompute SHA256SUMS, but not its encrypted copy. */
-  private void checkSealedChecksums(SealKeyUnwrapper sealKey) throws IOException {
-    SealedMessage message = new SealedMessage(sealedChecksums);
-    byte[] key = message.unwrapKey(sealKey);
-    Optional<Set<String>> expected = message.decrypt(key).map(SealedSnapshot::lines);
-    Arrays.fill(key, (byte) 0);
-    if (!expected.equals(Optional.of(lines(checksums)))) {
-      throw new DamagedArchiveException(
-          "the archive was changed after the cluster wrote it. Use another snapshot.");
-    }
-  }
-
-  /** The order of the lines differs between SHA256SUMS and its encrypted copy. */
-  private static Set<String> lines(byte[] text) {
-    return new String(text, StandardCharsets.UTF_8).lines().collect(Collectors.toSet());
   }
 
   private String sealConfig(String name) throws IOException {

@@ -1,0 +1,94 @@
+package vaultsnapshot.recovery.contents;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * Checks the sealed checksums of a snapshot that is opened with its cluster's present keys.
+ *
+ * <p>A forger can remove entries and change the unencrypted ones, which name the seal. So a key
+ * counts only if the present snapshot vouches for it.
+ *
+ * @param opened the older snapshot with the present keyring
+ * @param external the keys outside the cluster, such as those in KMS
+ */
+record OlderSnapshotCheck(
+    SealedSnapshot older, OpenSnapshot opened, OpenSnapshot present, SealKeyUnwrapper external) {
+
+  /** The combined unseal keys, encrypted with the keyring. Each rekey replaces them. */
+  private static final String SHAMIR_KEY = "core/shamir-kek";
+
+  /** The root key, encrypted with the keyring. Before Vault 1.3, it was the combined key. */
+  private static final String ROOT_KEY_COPY = "core/master";
+
+  /**
+   * Returns true if the cluster wrote the archive, and false if no key can be had that shows it.
+   *
+   * @throws IOException if the archive was changed, or lacks a key that it should have
+   */
+  boolean isAuthentic() throws IOException {
+    SealedChecksums checksums = older.checksums();
+    if (checksums.areSealedWith(present.sealKey()) || isSealedWithItsOwnShamirKey()) {
+      return true;
+    }
+    Seal ofRootKey = older.seal();
+    Seal ofChecksums = older.sealOfChecksums();
+    if (checksums.message().hasWrappedKey() && isPresent(ofChecksums)) {
+      checksums.check(external);
+      return true;
+    }
+    if (ofRootKey.isShamir() && !opened.entries().containsKey(SHAMIR_KEY)) {
+      throw unverifiable("it lacks the entry " + SHAMIR_KEY);
+    }
+    if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
+      throw SealedChecksums.changed();
+    }
+    if (isSealedWithFormerKey()) {
+      return true;
+    }
+    // A cluster that migrated to Shamir keys has no copy of them, so this one shows no migration.
+    if (present.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, present.sealKey())).isPresent()) {
+      throw unverifiable("it names another seal, whose key isn't available");
+    }
+    return false;
+  }
+
+  private boolean isPresent(Seal seal) {
+    return present.seals().stream().anyMatch(seal::hasKeyOf);
+  }
+
+  private boolean isSealedWithItsOwnShamirKey() throws IOException {
+    Optional<byte[]> key = opened.content(SHAMIR_KEY);
+    if (key.isEmpty() && opened.entries().containsKey(ROOT_KEY_COPY)) {
+      key = Optional.of(Keyring.keyIn(ROOT_KEY_COPY, opened.content(ROOT_KEY_COPY).orElseThrow()));
+    }
+    boolean fits = key.filter(older.checksums()::areSealedWith).isPresent();
+    key.ifPresent(bytes -> Arrays.fill(bytes, (byte) 0));
+    return fits;
+  }
+
+  /** A forger can own a KMS key too, but only one of the cluster leads to the cluster's keyring. */
+  private boolean isSealedWithFormerKey() throws IOException {
+    if (!older.sealType().equals("awskms")) {
+      return false;
+    }
+    try (OpenSnapshot byItself = older.unseal(external)) {
+      if (!present.keyring().contains(byItself.keyring())) {
+        throw SealedChecksums.changed();
+      }
+      return true;
+    } catch (WrongKeyException notItsKey) {
+      throw SealedChecksums.changed();
+    } catch (UnavailableKeyException deletedOrDenied) {
+      return false;
+    }
+  }
+
+  private static ExplainedException unverifiable(String reason) {
+    return new ExplainedException(
+        "The snapshot can't be checked for changes, because %s. Unless the cluster's seal was replaced, somebody has changed it. Use another snapshot."
+            .formatted(reason));
+  }
+}

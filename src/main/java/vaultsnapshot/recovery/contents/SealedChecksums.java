@@ -1,0 +1,45 @@
+package vaultsnapshot.recovery.contents;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+
+/**
+ * SHA256SUMS and its encrypted copy. An attacker who changes the archive can recompute the first,
+ * but not the second.
+ */
+@SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
+record SealedChecksums(byte[] plain, SealedMessage message) {
+
+  /** Returns whether an owner of this AES key wrote the archive. */
+  boolean areSealedWith(byte[] key) {
+    return message.decrypt(key).map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
+  }
+
+  /** Fails unless an owner of the seal's key wrote the archive. */
+  void check(SealKeyUnwrapper sealKey) throws IOException {
+    if (!message.isWellFormed()) {
+      throw changed();
+    }
+    byte[] key = message.unwrapKey(sealKey);
+    boolean intact = areSealedWith(key);
+    Arrays.fill(key, (byte) 0);
+    if (!intact) {
+      throw changed();
+    }
+  }
+
+  static DamagedArchiveException changed() {
+    return new DamagedArchiveException(
+        "the archive was changed after the cluster wrote it. Use another snapshot.");
+  }
+
+  /** The order of the lines differs between SHA256SUMS and its encrypted copy. */
+  private static Set<String> lines(byte[] text) {
+    return new String(text, StandardCharsets.UTF_8).lines().collect(Collectors.toSet());
+  }
+}
