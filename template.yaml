@@ -3,6 +3,10 @@ Transform: AWS::Serverless-2016-10-31
 Description: Backs up a HashiCorp Vault or OpenBao cluster to S3, verifies every snapshot, and alerts you when backups stop.
 
 Metadata:
+  cfn-lint:
+    config:
+      # These report empty defaults of ARNs and lists. Conditions exclude them.
+      ignore_checks: [W1030, W1033]
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {default: Required}
@@ -193,6 +197,11 @@ Globals:
         # The setup check and the audit report if the bucket lacks this protection.
         ENCRYPTION_KEY: !If [CreatesKey, !GetAtt Key.Arn, !Ref EncryptionKey]
         ONLY_ADMINISTRATORS_DELETE: !If [HasAdministrators, "true", "false"]
+        # A deployed function doesn't have these. "sam local invoke" would drop them if they weren't declared.
+        AWS_ENDPOINT_URL: !Ref AWS::NoValue
+        AWS_ENDPOINT_URL_S3: !Ref AWS::NoValue
+        AWS_ENDPOINT_URL_SECRETS_MANAGER: !Ref AWS::NoValue
+        S3_PATH_STYLE: !Ref AWS::NoValue
     # Lambda retries a failed event after one minute and after two more. Then it sends the event to the queue.
     EventInvokeConfig:
       MaximumRetryAttempts: 2
@@ -702,7 +711,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        A backup of ${ClusterName} took more than 12 minutes. After 15 minutes, Lambda stops it. The field
+        A backup of ${ClusterName} took more than 12 minutes. Its timeout is 15 minutes. The field
         "durations" in its receipt shows the slow step.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: AWS/Lambda

@@ -12,14 +12,15 @@ import java.time.InstantSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.AuditAction;
+import vaultsnapshot.core.config.AwsEndpoints;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.EventReader;
 import vaultsnapshot.core.config.NativeCrypto;
 import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.config.SamLocal;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.Bucket;
-import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
 import vaultsnapshot.lambda.audit.SnapshotAge;
@@ -39,7 +40,8 @@ public final class AuditHandler implements RequestStreamHandler {
   public AuditHandler() {
     NativeCrypto.install();
     RetentionDays.require(environment);
-    s3 = S3Clients.build(settings);
+    s3 = FunctionS3.client(settings, AwsEndpoints.takeOver(environment));
+    SamLocal.addAdvice(environment);
   }
 
   @Override
@@ -74,7 +76,7 @@ public final class AuditHandler implements RequestStreamHandler {
         yield age.toJson();
       }
       case AUDIT -> {
-        AuditReport report = audit.run();
+        AuditReport report = SamLocal.isUsed(environment) ? audit.runWithoutRecord() : audit.run();
         invocation.metrics().writeAudit(report.problems().size(), report.newProblems());
         invocation.logEnd(field("problems", report.problems().size()));
         yield report.toJson();

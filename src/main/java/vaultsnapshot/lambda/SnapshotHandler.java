@@ -20,17 +20,18 @@ import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SizeDrop;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.AwsEndpoints;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.EventReader;
 import vaultsnapshot.core.config.NativeCrypto;
+import vaultsnapshot.core.config.SamLocal;
 import vaultsnapshot.core.config.SecretStore;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.PartBuffers;
-import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.check.SetupCheck;
 import vaultsnapshot.lambda.check.SetupReport;
@@ -47,18 +48,21 @@ public final class SnapshotHandler implements RequestStreamHandler {
   private final String secretId =
       environment.required(
           "CREDENTIALS_SECRET", "the ARN of the Secrets Manager secret with the login");
+  private final AwsEndpoints endpoints = AwsEndpoints.takeOver(environment);
   private final PartBuffers buffers = PartBuffers.forHeap();
 
   // Loading the AWS SDK takes most of a cold start. Another thread does it, while this one loads
   // the crypto provider and reads the event.
   private final CompletableFuture<S3Client> s3 =
-      CompletableFuture.supplyAsync(() -> S3Clients.build(settings.storage()));
+      CompletableFuture.supplyAsync(() -> FunctionS3.client(settings.storage(), endpoints));
   private final CompletableFuture<SecretStore> secrets =
-      s3.thenApply(_ -> new SecretStore(SecretStore.client(secretId), secretId));
+      s3.thenApply(
+          _ -> new SecretStore(SecretStore.client(secretId, endpoints.secretsManager()), secretId));
 
   /** Lambda calls this once per process. */
   public SnapshotHandler() {
     NativeCrypto.install();
+    SamLocal.addAdvice(environment);
   }
 
   @Override

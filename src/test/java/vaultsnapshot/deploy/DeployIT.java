@@ -115,6 +115,14 @@ final class DeployIT {
   }
 
   @Test
+  void samFindsTheStackWithoutItsName() throws Exception {
+    Page operations = Page.read("docs/operations.md");
+    assertThat(stack.sam(operations.command("sam remote invoke"))).contains("\"checked\"");
+    // The command fails if it doesn't find the stack.
+    stack.sam(operations.command("sam logs"));
+  }
+
+  @Test
   void alarmReachesTheMailTopic() {
     String topic = stack.physicalId("AlarmTopic");
     assertThat(stack.aws("sns list-subscriptions-by-topic --topic-arn " + topic))
@@ -149,7 +157,7 @@ final class DeployIT {
             storeLogin,
             storeLogin.substring(0, storeLogin.indexOf("aws secretsmanager")),
             operations.section("Replace the login").commands(),
-            install.section("Upgrade and uninstall").commands(),
+            install.section("Uninstall").commands(),
             "vault auth disable approle\n",
             operations.section("Variables").commands(),
             operations.section("Take a backup by hand").commands(),

@@ -147,6 +147,11 @@ final class DeployedStack implements AutoCloseable {
     return aws.endpoint().toString().replace("localhost", "127.0.0.1");
   }
 
+  /** Runs SAM CLI and returns what it prints. */
+  String sam(String command) {
+    return run(InstalledTools.samPython(), command.replaceFirst("^sam", "samcli").split(" "));
+  }
+
   /** Runs the AWS CLI and returns what it prints. */
   String aws(String command) {
     return run(

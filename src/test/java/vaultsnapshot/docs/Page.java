@@ -29,6 +29,15 @@ public record Page(String text) {
     return blocks("sh");
   }
 
+  /** Returns the first line for a shell that begins with this text. */
+  public String command(String start) {
+    return commands()
+        .lines()
+        .filter(line -> line.startsWith(start))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("No command '" + start + "'"));
+  }
+
   /** Returns the content of all code blocks in this language. */
   public String blocks(String language) {
     return BLOCK

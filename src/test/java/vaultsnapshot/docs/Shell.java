@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 
@@ -19,6 +20,7 @@ public enum Shell {
   /** Types commands into a new shell, and returns the screen. All must succeed. */
   public String type(String commands, Path folder, Map<String, String> environment)
       throws IOException, InterruptedException {
+    Machine.assumeLinux("the programs script and timeout");
     String shell =
         this == BASH
             ? "bash --norc --noediting -i"

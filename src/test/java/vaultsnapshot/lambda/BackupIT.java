@@ -25,6 +25,7 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.function.OutputLine;
 
@@ -69,7 +70,8 @@ final class BackupIT {
     assertThat(object.checksumCRC32C()).isEqualTo(text(receipt, "crc32c"));
     assertThat(receipt.get("fresh").getAsBoolean()).isTrue();
     assertThat(receipt.get("tokenRevoked").getAsBoolean()).isTrue();
-    assertThat(text(receipt, "cryptoProvider")).startsWith("AmazonCorrettoCryptoProvider");
+    assertThat(text(receipt, "cryptoProvider"))
+        .startsWith(Machine.isLinuxOnX86() ? "AmazonCorrettoCryptoProvider" : "SUN");
     assertThat(cluster.tokens()).isEmpty();
   }
 

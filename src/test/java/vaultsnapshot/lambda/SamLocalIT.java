@@ -2,106 +2,88 @@ package vaultsnapshot.lambda;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.servers.BridgeRelay;
+import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.function.SamCli;
 
-/** Builds the function with SAM CLI and invokes it in the container of the java25 runtime. */
+/** Runs the README's commands with SAM CLI and the unchanged template. */
 @Tag("docker")
 final class SamLocalIT {
   private static final Path PROJECT = InstalledTools.projectFolder();
 
-  @TempDir private Path folder;
+  /** Stands for the project's folder, where a developer's own env.json can be. */
+  @TempDir private static Path folder;
 
-  @Test
-  void builtFunctionStoresASnapshot() throws Exception {
-    sam("build", "--build-dir", folder.resolve("build").toString());
-    declareJavaOptions(folder.resolve("build/template.yaml"));
-    InetAddress gateway = BridgeRelay.gateway().orElseThrow();
-    PreparedCluster cluster = PreparedCluster.shared();
-    try (Relay vault = BridgeRelay.start(gateway, cluster.openBao().leader().address());
-        Relay aws = BridgeRelay.start(gateway, LocalAws.shared().endpoint())) {
-      JsonObject secret = cluster.secret();
-      secret.addProperty("tls_server_name", "localhost");
-      FunctionSetup deployment = FunctionSetup.create(secret);
-
-      String answer =
-          sam(
-              "local",
-              "invoke",
-              "SnapshotFunction",
-              "--template",
-              folder.resolve("build/template.yaml").toString(),
-              "--event",
-              PROJECT.resolve("events/manual.json").toString(),
-              "--env-vars",
-              variables(deployment, vault.address(), aws.address()).toString(),
-              "--skip-pull-image");
-
-      JsonObject receipt = Json.object(answer.strip().lines().toList().getLast()).orElseThrow();
-      assertThat(receipt.get("status").getAsString()).isEqualTo("stored");
-      assertThat(deployment.keys()).contains(receipt.get("key").getAsString());
+  @BeforeAll
+  static void build() throws Exception {
+    SamCli.run(readme("sam build"), PROJECT);
+    for (String name :
+        List.of(".aws-sam", "template.yaml", "samconfig.toml", "env.example.json", "events")) {
+      Files.createSymbolicLink(folder.resolve(name), PROJECT.resolve(name));
     }
   }
 
-  /** SAM passes only the variables that the template declares. */
-  private static void declareJavaOptions(Path template) throws IOException {
-    String declared =
-        Files.readString(template)
-            .replaceFirst("( +)CLUSTER_NAME:", "$1JAVA_TOOL_OPTIONS: ''\n$1CLUSTER_NAME:");
-    assertThat(declared).contains("JAVA_TOOL_OPTIONS");
-    Files.writeString(template, declared);
+  @Test
+  void builtFunctionsHaveNoCodeThatDecrypts() throws Exception {
+    for (String function : List.of("SnapshotFunction", "AuditFunction")) {
+      try (Stream<Path> packages =
+          Files.list(PROJECT.resolve(".aws-sam/build/" + function + "/vaultsnapshot"))) {
+        assertThat(packages.map(path -> path.getFileName().toString()))
+            .containsExactlyInAnyOrder("lambda", "core");
+      }
+    }
   }
 
-  /** The local endpoints travel as Java properties. */
-  private Path variables(FunctionSetup deployment, URI vault, URI aws) throws IOException {
-    String endpoint = aws.toString().replace("https:", "http:");
-    Map<String, String> variables = new HashMap<>(deployment.environment());
-    variables.put("VAULT_ADDR", vault.toString());
-    variables.put(
-        "JAVA_TOOL_OPTIONS",
-        String.join(
-            " ",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Daws.endpointUrlS3=" + endpoint,
-            "-Daws.endpointUrlSecretsManager=" + endpoint,
-            "-Daws.region=" + LocalAws.REGION,
-            "-Daws.accessKeyId=test",
-            "-Daws.secretAccessKey=test"));
-    return Files.writeString(
-        folder.resolve("env.json"), new Gson().toJson(Map.of("SnapshotFunction", variables)));
+  @Test
+  void missingVariablesAreExplained() throws Exception {
+    JsonObject answer = SamCli.invoke("sam local invoke SnapshotFunction", folder);
+    assertThat(answer.get("errorMessage").getAsString()).contains("--env-vars", "env.example.json");
   }
 
-  /** Returns what SAM CLI writes to standard output. */
-  private String sam(String... arguments) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(List.of(InstalledTools.samPython().toString(), "-m", "samcli"));
-    command.addAll(List.of(arguments));
-    Path errors = folder.resolve("errors");
-    ProcessBuilder builder =
-        new ProcessBuilder(command).directory(PROJECT.toFile()).redirectError(errors.toFile());
-    builder.environment().put("SAM_CLI_TELEMETRY", "0");
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    Process process = builder.start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(Files.readString(errors)).isZero();
-    return output;
+  @Test
+  void documentedCommandsStoreAVerifiedSnapshot() throws Exception {
+    PreparedCluster cluster = PreparedCluster.shared();
+    JsonObject secret = cluster.secret();
+    secret.addProperty("tls_server_name", "localhost");
+    FunctionSetup deployment = FunctionSetup.create(secret);
+
+    SamCli.run(readme("cp env.example.json"), folder);
+    JsonObject file = Json.object(Files.readString(folder.resolve("env.json"))).orElseThrow();
+    JsonObject variables = file.getAsJsonObject("Parameters");
+    variables.addProperty("SNAPSHOT_BUCKET", deployment.bucket());
+    variables.addProperty("CREDENTIALS_SECRET", deployment.environment().get("CREDENTIALS_SECRET"));
+    SamCli.serverVariables(cluster.openBao().leader().address(), LocalAws.shared())
+        .forEach(variables::addProperty);
+    Files.writeString(folder.resolve("env.json"), file.toString());
+    JsonObject receipt = SamCli.invoke(readme("sam local invoke"), folder);
+
+    assertThat(Json.text(receipt, "status")).as(receipt.toString()).contains("stored");
+    String key = receipt.get("key").getAsString();
+    assertThat(key).startsWith("local-test/");
+    assertThat(Verification.of(deployment.bytes(key)).sha256())
+        .isEqualTo(receipt.get("sha256").getAsString());
+
+    JsonObject audit =
+        SamCli.invoke(Page.read("docs/local.md").command("sam local invoke AuditFunction"), folder);
+    assertThat(audit.getAsJsonArray("readBack")).as(audit.toString()).hasSize(1);
+    assertThat(deployment.keys())
+        .as("a local audit stores no record")
+        .containsExactlyInAnyOrder(key, key.replace(".snap", ".json"));
+  }
+
+  private static String readme(String start) throws Exception {
+    return Page.read("README.md").command(start);
   }
 }

@@ -147,6 +147,10 @@ public final class Backup {
 
   /** Lets old snapshots expire. The backup succeeds even if this fails. */
   private void tagOldSnapshots(Run run) throws InterruptedException {
+    if (dependencies.settings().samLocal()) {
+      log.info("A local run lets no snapshots expire.");
+      return;
+    }
     if (run.catalog().bucket().settings().retentionDays().isEmpty()) {
       log.info(
           "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.");

@@ -192,7 +192,7 @@ public record Receipt(
     return now >= before ? 0 : Math.ceilDiv((before - now) * 100, before);
   }
 
-  /** Returns the receipt as indented JSON. */
+  /** Returns the receipt as indented JSON. It begins with what people look for first. */
   public String toJson() {
     JsonObject json = new JsonObject();
     for (Map.Entry<String, JsonElement> field : RecordJson.tree(this).entrySet()) {
@@ -202,7 +202,12 @@ public record Receipt(
         json.add(field.getKey(), field.getValue());
       }
     }
-    return RecordJson.print(json);
+    JsonObject ordered = new JsonObject();
+    for (String name : List.of("status", "bucket", "key", "sizeBytes")) {
+      ordered.add(name, json.remove(name));
+    }
+    json.asMap().forEach(ordered::add);
+    return RecordJson.print(ordered);
   }
 
   /**

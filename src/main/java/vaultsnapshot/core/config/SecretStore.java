@@ -1,5 +1,6 @@
 package vaultsnapshot.core.config;
 
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -26,6 +27,11 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
 
   /** Returns a new client for the Region of the secret. The caller must close it. */
   public static SecretsManagerClient client(String secretId) {
+    return client(secretId, Optional.empty());
+  }
+
+  /** Like {@link #client(String)}, with an address that replaces the one of AWS. */
+  public static SecretsManagerClient client(String secretId, Optional<URI> endpoint) {
     SecretsManagerClientBuilder builder =
         SecretsManagerClient.builder()
             .httpClientBuilder(
@@ -33,6 +39,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
                     .connectionTimeout(CONNECT_TIMEOUT)
                     .socketTimeout(SOCKET_TIMEOUT));
     Arn.tryFromString(secretId).flatMap(Arn::region).map(Region::of).ifPresent(builder::region);
+    endpoint.ifPresent(builder::endpointOverride);
     return builder.build();
   }
 

@@ -71,6 +71,17 @@ public record StorageSettings(
         RetentionDays.read(environment));
   }
 
+  StorageSettings withoutRetentionDays() {
+    return new StorageSettings(
+        bucket,
+        cluster,
+        parentFolder,
+        pathStyle,
+        kmsKeyArn,
+        onlyAdministratorsDelete,
+        Optional.empty());
+  }
+
   /** Returns the start of all keys of this cluster, such as {@code production/}. */
   public String keyPrefix() {
     return cluster.isEmpty() ? "" : cluster + "/";

@@ -76,6 +76,18 @@ public final class Audit {
    * @throws IOException if the bucket couldn't be listed
    */
   public AuditReport run() throws IOException, InterruptedException {
+    return run(true);
+  }
+
+  /**
+   * Like {@link #run()}, but stores nothing. The record of a trial would mark problems as known, so
+   * the next real audit would send no mail.
+   */
+  public AuditReport runWithoutRecord() throws IOException, InterruptedException {
+    return run(false);
+  }
+
+  private AuditReport run(boolean storeRecord) throws IOException, InterruptedException {
     SnapshotListing folder = catalog.listFolder();
     AuditRecords records = new AuditRecords(catalog, folder.auditRecords());
     problems.check(catalog.keyPrefix() + "audit/", () -> previous = records.readNewest());
@@ -101,7 +113,9 @@ public final class Audit {
             audited.stream().map(each -> each.withTag(tags)).toList(),
             losses,
             problems.ids());
-    problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
+    if (storeRecord) {
+      problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
+    }
     return new AuditReport(
         settings.cluster(),
         folder.snapshots().size(),

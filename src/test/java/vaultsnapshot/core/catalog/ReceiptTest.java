@@ -76,6 +76,16 @@ final class ReceiptTest {
   }
 
   @Test
+  void placeAndSizeFollowTheStatus() {
+    assertThat(
+            JsonParser.parseString(TestReceipts.full().toJson())
+                .getAsJsonObject()
+                .keySet()
+                .stream())
+        .startsWith("status", "bucket", "key", "sizeBytes");
+  }
+
+  @Test
   void absentValuesAreLeftOut() throws IOException {
     Receipt receipt = TestReceipts.minimal();
 

@@ -162,6 +162,16 @@ final class RetentionTaggerTest {
   }
 
   @Test
+  void localRunTagsNothing() throws Exception {
+    put(OLD);
+    putDays("18", "19", "20", "21");
+    backup.with("AWS_SAM_LOCAL", "true").run(BackupFixture.scheduled(NOW));
+    assertThat(bucket.requests("PUT .*tagging.*")).isEmpty();
+    backup.with("AWS_SAM_LOCAL", "").run(BackupFixture.scheduled(NOW));
+    assertThat(expiring()).contains(OLD);
+  }
+
+  @Test
   void backupSucceedsIfTaggingFails() throws Exception {
     put(OLD);
     putDays("19", "20", "21");

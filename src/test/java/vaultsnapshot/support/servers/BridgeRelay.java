@@ -2,6 +2,7 @@ package vaultsnapshot.support.servers;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +58,19 @@ public final class BridgeRelay {
     } catch (UnknownHostException impossible) {
       throw new IllegalStateException(impossible);
     }
+  }
+
+  /**
+   * Returns the address under which containers reach a server on loopback. A relay for it runs
+   * until the JVM ends.
+   */
+  public static URI forContainers(URI server) throws IOException {
+    InetAddress gateway =
+        gateway().orElseThrow(() -> new TestServerException("Docker doesn't run. Start it."));
+    // Docker Desktop has its network in a virtual machine, and forwards this name to loopback.
+    return NetworkInterface.getByInetAddress(gateway) == null
+        ? URI.create("https://host.docker.internal:" + server.getPort())
+        : start(gateway, server).address();
   }
 
   /** Starts a relay to a server that listens on loopback. */

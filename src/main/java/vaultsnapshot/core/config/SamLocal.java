@@ -1,0 +1,24 @@
+package vaultsnapshot.core.config;
+
+/**
+ * Recognizes a run with {@code sam local invoke}. SAM ignores {@code samconfig.toml} then, so the
+ * function gets the template's defaults instead of the stack's settings.
+ */
+public final class SamLocal {
+  private SamLocal() {}
+
+  public static boolean isUsed(Environment environment) {
+    return environment.text("AWS_SAM_LOCAL").isPresent();
+  }
+
+  /** Says where the settings of a local run come from, if some are wrong. Call this last. */
+  public static void addAdvice(Environment environment) {
+    if (isUsed(environment) && !environment.problems().found().isEmpty()) {
+      environment
+          .problems()
+          .add(
+              "A local run",
+              "ignores samconfig.toml. Copy env.example.json to env.json, edit it, and run sam local invoke with --env-vars env.json");
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package vaultsnapshot.lambda;
+
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import vaultsnapshot.core.config.AwsEndpoints;
+import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.s3.S3Clients;
+
+/** Builds the S3 client of both functions. */
+final class FunctionS3 {
+  private FunctionS3() {}
+
+  static S3Client client(StorageSettings settings, AwsEndpoints endpoints) {
+    S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
+    endpoints.s3().ifPresent(builder::endpointOverride);
+    return builder.build();
+  }
+}
