@@ -50,6 +50,7 @@
     <excludedGroups>docker</excludedGroups>
     <!-- Runs of the integration tests that happen at the same time need different names for their files. -->
     <it.run>failsafe</it.run>
+    <missing-marker.level>WARN</missing-marker.level>
     <linter.option>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</linter.option>
 
     <!-- Lambda's java25 runtime uses these flags. The integration tests run the function with them. -->
@@ -506,6 +507,26 @@
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>only-the-function</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <alwaysFail>
+                      <level>${missing-marker.level}</level>
+                      <message>src/test/.aws-sam is missing, so this build skips all tests and leaves out the command vault-snapshot. That is right for sam build. Otherwise, run: touch src/test/.aws-sam</message>
+                    </alwaysFail>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <!-- SAM packages all compiled classes, and the function gets no code that decrypts a snapshot. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -642,6 +663,10 @@
     <!-- Builds the command line: target/vault-snapshot-lambda-VERSION-cli.jar. -->
     <profile>
       <id>cli</id>
+      <properties>
+        <!-- With the profile sam-build, the jar would lack the command. -->
+        <missing-marker.level>ERROR</missing-marker.level>
+      </properties>
       <build>
         <plugins>
           <plugin>

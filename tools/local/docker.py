@@ -17,6 +17,8 @@ LOGS = ROOT / "target"
 LOCALSTACK_IMAGE = "localstack/localstack:4.14.0"
 STAND_IN_LABEL = "vault-snapshot.stand-in"
 START_TIMEOUT_SECONDS = 60
+NO_ENGINE = ("'docker version' finds no engine. Start Docker Desktop, or run 'sudo systemctl start docker'. "
+             "If it isn't installed, run 'sudo apt install docker.io' first.")
 
 
 def lambda_image():
@@ -36,8 +38,7 @@ def engine(environment, in_ci):
         try:
             if not is_running(environment):
                 if not in_ci:
-                    raise ScriptError("'docker version' finds no engine. Start it with 'sudo systemctl start docker'. "
-                                      "If it isn't installed, run 'sudo apt install docker.io' first.")
+                    raise ScriptError(NO_ENGINE)
                 environment["DOCKER_HOST"] = stack.enter_context(start_engine())
                 environment["TESTCONTAINERS_HOST_OVERRIDE"] = "localhost"
             provide(LOCALSTACK_IMAGE, "localstack-image", environment, in_ci)
@@ -105,6 +106,8 @@ def provide(image, builder, environment, in_ci):
     if STAND_IN_LABEL in labels.stdout:
         # Testcontainers would pull its helper image Ryuk from the same registry.
         environment["TESTCONTAINERS_RYUK_DISABLED"] = "true"
+        # SAM CLI would ask it for a newer image.
+        environment["SAM_SKIP_PULL_IMAGE"] = "true"
 
 
 def is_running(environment):

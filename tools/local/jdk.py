@@ -7,7 +7,7 @@ import re
 import shutil
 import subprocess
 
-from .console import ScriptError
+from . import prerequisites, without_credentials
 
 JAVA_VERSION = 25
 
@@ -24,26 +24,42 @@ INSTALL_LOCATIONS = (
     "/Library/Java/JavaVirtualMachines/*/Contents/Home",
     "~/Library/Java/JavaVirtualMachines/*/Contents/Home",
     "/opt/homebrew/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home",
+    "/usr/local/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home",
     "/home/linuxbrew/.linuxbrew/opt/openjdk@25/libexec",
 )
 
 
 def find_jdk():
     """Returns the folder of a JDK 25."""
-    for home in _candidates():
-        if _version(home) == JAVA_VERSION:
-            return home
-    raise ScriptError(
-        f"No JDK {JAVA_VERSION} was found in JAVA_HOME, ~/.m2/toolchains.xml, PATH and the usual folders. "
-        f"Set JAVA_HOME to one, or install it, for example with 'apt install temurin-25-jdk', "
-        f"'sdk install java 25-tem' or 'brew install openjdk@25'.")
+    home = _find()
+    if not home:
+        raise prerequisites.missing("jdk")
+    return home
 
 
-def environment():
-    """Returns the environment variables for Maven, with JAVA_HOME set to a JDK 25."""
-    if not shutil.which("mvn"):
-        raise ScriptError("Maven isn't on PATH. Install Maven 3.8 or later, for example with 'apt install maven'.")
-    return {**os.environ, "JAVA_HOME": str(find_jdk())}
+def environment(with_servers=False):
+    """Returns the environment variables for Maven. One error names all that is missing.
+
+    JAVA_HOME is a JDK 25, and mvn on PATH is new enough. with_servers also requires the Python for the local servers.
+    """
+    home = _find()
+    variables = {**os.environ, "JAVA_HOME": str(home or "")}
+    missing = [] if home else ["jdk"]
+    if with_servers and not prerequisites.find_python(prerequisites.PYTHON_3_12_OR_3_13):
+        missing.append("python")
+    # Without a JDK, an installed Maven doesn't start.
+    if not (prerequisites.has_maven(without_credentials(variables)) if home else shutil.which("mvn")):
+        variables["PATH"] = f"{prerequisites.WRAPPER}{os.pathsep}{variables.get('PATH', os.defpath)}"
+        # Without unzip, the wrapper downloads another file, and reports that its hash is wrong.
+        if not shutil.which("unzip"):
+            missing.append("unzip")
+    if missing:
+        raise prerequisites.missing(*missing)
+    return variables
+
+
+def _find():
+    return next((home for home in _candidates() if _version(home) == JAVA_VERSION), None)
 
 
 def _candidates():

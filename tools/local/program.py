@@ -3,7 +3,7 @@
 import os
 import pathlib
 
-from . import console, jdk
+from . import console, jdk, without_credentials
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 TARGET = ROOT / "target"
@@ -11,16 +11,19 @@ TARGET = ROOT / "target"
 
 def run(main_class, *arguments, tools=("openbao", "localstack")):
     """Installs the tools, builds the project, and replaces this process with the program."""
-    environment = jdk.environment()
-    install(*tools)
-    build("integration,cli", environment)
-    classpath = os.pathsep.join(
-        [str(TARGET / "test-classes"), str(TARGET / "classes"), (TARGET / "test-classpath").read_text().strip()])
+    environment = jdk.environment(with_servers=True)
+    console.run_together(lambda: install(*tools), lambda: build("integration,cli", environment))
     java = str(pathlib.Path(environment["JAVA_HOME"]) / "bin" / "java")
     os.chdir(ROOT)
     # The JVM gets all signals, so it can clean up.
-    os.execv(java, [java, "--enable-native-access=ALL-UNNAMED", "-Dlocalstack=process", f"-Dbasedir={ROOT}",
-                    "-cp", classpath, main_class, *arguments])
+    os.execv(java, [java, *options(), main_class, *arguments])
+
+
+def options():
+    """Returns the options with which Java runs such a program."""
+    classpath = os.pathsep.join(
+        [str(TARGET / "test-classes"), str(TARGET / "classes"), (TARGET / "test-classpath").read_text().strip()])
+    return ["--enable-native-access=ALL-UNNAMED", "-Dlocalstack=process", f"-Dbasedir={ROOT}", "-cp", classpath]
 
 
 def install(*tools):
@@ -34,7 +37,8 @@ def build(profiles, environment, phase="package"):
                 TARGET / "build.log", without_credentials(environment), ROOT)
 
 
-def without_credentials(environment):
-    """Returns the variables for downloaded tools, which must not see tokens and AWS credentials."""
-    return {name: value for name, value in environment.items()
-            if name == "BAO_BINARY" or not name.startswith(("VAULT_", "BAO_", "AWS_"))}
+def is_outdated(built, *more_sources):
+    """Returns whether a file is missing, or older than the function's and the command's sources."""
+    sources = [ROOT / "pom.xml", *more_sources, *(ROOT / "src" / "main").rglob("*")]
+    # A folder's time changes when a file in it is deleted.
+    return not built.exists() or any(source.stat().st_mtime > built.stat().st_mtime for source in sources)

@@ -18,10 +18,13 @@ class Counts:
     skipped: int = 0
     problems: tuple = ()
     to_repeat: frozenset = frozenset()
+    # Tests that need another kind of machine.
+    unsupported: int = 0
 
     def __add__(self, other):
         return Counts(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped,
-                      self.problems + other.problems, self.to_repeat | other.to_repeat)
+                      self.problems + other.problems, self.to_repeat | other.to_repeat,
+                      self.unsupported + other.unsupported)
 
     @property
     def all_passed(self):
@@ -29,7 +32,8 @@ class Counts:
 
     def summary(self):
         """Returns one line, in which skipped tests count as failed."""
-        return f"{self.passed} passed, {self.failed + self.skipped} failed"
+        unsupported = f", {self.unsupported} can't run on this machine" if self.unsupported else ""
+        return f"{self.passed} passed, {self.failed + self.skipped} failed{unsupported}"
 
 
 def delete_reports(folder):
@@ -51,7 +55,12 @@ def _result(case):
     failures = case.findall("failure") + case.findall("error")
     if failures:
         return Counts(failed=1, problems=(f"failed: {name}\n{_message(failures[0])}",), to_repeat=_argument(case))
-    if case.find("skipped") is not None:
+    skipped = case.find("skipped")
+    if skipped is not None:
+        # The class Machine writes these reasons.
+        reason = re.search("Assumption failed: (Needs .*)", f"{skipped.get('message')}\n{skipped.text}")
+        if reason:
+            return Counts(unsupported=1, problems=(f"not run: {name}. {reason.group(1)}.",))
         return Counts(skipped=1, problems=(f"skipped: {name}",))
     return Counts(passed=1)
 

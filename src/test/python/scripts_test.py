@@ -18,7 +18,7 @@ sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
 sys.path.insert(0, str(ROOT / "tools"))
 
-from local import INSTALL_FOLDER, console, docker, jdk, pinned_jdk, pinned_libraries  # noqa: E402
+from local import INSTALL_FOLDER, console, docker, jdk, pinned_jdk, pinned_libraries, program  # noqa: E402
 
 
 class ScriptsTest(unittest.TestCase):
@@ -39,7 +39,7 @@ class ScriptsTest(unittest.TestCase):
             shutil.copy2(jar, project / "target")
         os.utime(project / "pom.xml")
         without_maven = {**os.environ, "JAVA_HOME": str(jdk.find_jdk()), "PATH": ""}
-        self.assert_runs_old_jar(project, without_maven, "Maven isn't on PATH")
+        self.assert_runs_old_jar(project, without_maven, "for the Maven wrapper")
         # Even root can't write to a folder as if it was a file.
         (project / "target" / "build.log").mkdir()
         self.assert_runs_old_jar(project, os.environ, "Can't write")
@@ -68,7 +68,8 @@ class ScriptsTest(unittest.TestCase):
     def test_only_the_command_gets_credentials(self):
         project = self.copy_project()
         tools = self.fake_jdk('echo "$VAULT_TOKEN" "$@"')
-        write_script(tools / "mvn", "env > maven-environment; mkdir target; touch target/vault-snapshot-lambda-1-cli.jar")
+        write_script(tools / "mvn", f"env >> '{project}/maven-environment'; [ $2 = --version ] && exec echo Apache Maven 3.9.0\n"
+                                    "touch target/vault-snapshot-lambda-1-cli.jar")
         secrets = dict.fromkeys(("VAULT_TOKEN", "BAO_TOKEN", "AWS_SECRET_ACCESS_KEY"), "canary")
         environment = {**os.environ, **secrets, "JAVA_HOME": str(tools), "PATH": f"{tools}:{os.environ['PATH']}"}
         started = run(project / "vault-snapshot", "list", env=environment)
@@ -96,6 +97,7 @@ class ScriptsTest(unittest.TestCase):
                               env={**os.environ, "JAVA_HOME": str(jdk_home)})
                 self.assertRegex(started.stdout, "-XX:-CreateCoredumpOnCrash .*\n0\n$")
 
+    @unittest.skipUnless(sys.platform == "linux", "needs the stat of Linux")
     def test_documented_secret_is_readable_only_by_its_owner(self):
         write_script(self.folder / "vault", "echo canary")
         write_script(self.folder / "aws", "stat --format=%a secret.json; cat secret.json")
@@ -122,7 +124,7 @@ class ScriptsTest(unittest.TestCase):
         settings = self.folder / "settings.xml"
         settings.write_text("<settings/>")
         built = subprocess.run(["mvn", "-B", "-s", settings, "-gs", settings, f"-Dmaven.repo.local={self.folder}/cache",
-                                "validate"], cwd=project, capture_output=True, text=True)
+                                "validate"], cwd=project, capture_output=True, text=True, env=jdk.environment())
         self.assertIn("Checksum validation failed", built.stdout)
         self.assertNotEqual(0, built.returncode)
 
@@ -167,33 +169,38 @@ class ScriptsTest(unittest.TestCase):
         """Copies all files but the Java code."""
         project = self.folder / "project"
         shutil.copytree(ROOT, project, ignore=lambda folder, names: {".git", "target", "java"} & set(names))
+        shutil.rmtree(project / ".aws-sam", ignore_errors=True)
         return project
 
 
-@unittest.skipUnless(sys.platform == "linux", "tools/release runs only on Linux")
+@unittest.skipUnless(sys.platform == "linux", "only the archives for Linux contain Java")
 class ReleaseTest(unittest.TestCase):
     """Uses the archives as people do who have neither Java nor the source code."""
 
     @classmethod
     def setUpClass(cls):
-        run(ROOT / "tools/release", "--for-test")
+        run(*re.search("(?m)^tools/release.*", (ROOT / "docs/archive.md").read_text()).group().split(), cwd=ROOT)
         folder = tempfile.TemporaryDirectory(prefix="größe mit Leerzeichen ")
         cls.addClassCleanup(folder.cleanup)
         cls.folder = pathlib.Path(folder.name)
         cls.archive = next((ROOT / "target/release").glob("*-linux-*.tar.gz"))
         run("tar", "-xzf", cls.archive, "-C", cls.folder)
         cls.unpacked = next(cls.folder.iterdir())
+        cls.programs = cls.folder / "programs"
+        cls.programs.mkdir()
+        for name in ("sh", "dirname", "readlink"):
+            (cls.programs / name).symlink_to(shutil.which(name))
+        (cls.programs / "vault-snapshot").symlink_to(cls.unpacked / "vault-snapshot")
+
+    def test_backup_and_recovery_without_java(self):
+        run(jdk.find_jdk() / "bin/java", "-XX:TieredStopAtLevel=1", *program.options(),
+            "vaultsnapshot.programs.release.TryArchive", self.programs, env={**os.environ, "LC_ALL": "C.UTF-8"})
 
     def test_command_runs_without_java(self):
-        programs = self.folder / "programs"
-        programs.mkdir()
-        for name in ("sh", "dirname", "readlink"):
-            (programs / name).symlink_to(shutil.which(name))
-        (programs / "vault-snapshot").symlink_to(self.unpacked / "vault-snapshot")
         snapshots = ROOT / "src/test/resources/openable"
         keys = json.loads((snapshots / "shares.json").read_text())["unseal_keys_b64"]
         # With -Xshare:on, Java fails if it can't use the start-up cache.
-        environment = {"PATH": str(programs), "JDK_JAVA_OPTIONS": "-Xshare:on"}
+        environment = {"PATH": str(self.programs), "JDK_JAVA_OPTIONS": "-Xshare:on"}
         result = subprocess.run(
             ["vault-snapshot", "kv", "get", "secret/app/db", "--field", "password", "--snapshot", snapshots / "snapshot.snap"],
             input="\n".join(keys), capture_output=True, text=True, env=environment)
@@ -261,9 +268,9 @@ def write_script(path, commands):
     path.chmod(0o755)
 
 
-def run(*command, env=None):
+def run(*command, env=None, cwd=None):
     """Runs a command that must succeed."""
-    result = subprocess.run(command, capture_output=True, text=True, env=env)
+    result = subprocess.run(command, capture_output=True, text=True, env=env, cwd=cwd)
     if result.returncode != 0:
         raise AssertionError(f"{command} failed:\n{result.stdout}{result.stderr}")
     return result

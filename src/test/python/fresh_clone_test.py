@@ -1,0 +1,103 @@
+"""Tests what a new user meets in a fresh clone, also on a machine that lacks some programs."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
+sys.path.insert(0, str(ROOT / "tools"))
+
+from local import INSTALL_FOLDER, console, jdk, prerequisites, python_lint, results  # noqa: E402
+
+
+class FreshCloneTest(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+    def test_readme_is_short(self) -> None:
+        self.assertLessEqual(len((ROOT / "README.md").read_text().split()), 800)
+
+    def test_links_lead_to_pages_and_headings(self) -> None:
+        for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")):
+            for file, anchor in re.findall(r"]\((?!https:)([^)#]*)#?([^)]*)\)", page.read_text()):
+                with self.subTest(page=page.name, file=file, anchor=anchor):
+                    text = (page.parent / file if file else page).read_text()
+                    headings = [re.sub(r"[^\w -]", "", line).lower().replace(" ", "-")
+                                for line in re.findall("(?m)^#+ (.*)", text)]
+                    self.assertIn(anchor, ["", *headings])
+
+    def test_missing_python_is_explained(self) -> None:
+        for script in ("demo", "drill", "test", "vault-snapshot"):
+            with self.subTest(script):
+                result = self.call(str(ROOT / script), PATH=str(self.folder))
+                self.assertEqual(1, result.returncode)
+                self.assertRegex(result.stderr, "(?s)apt install.* python3 .*dnf install.*brew install")
+
+    def test_one_message_names_all_that_is_missing(self) -> None:
+        with mock.patch.object(jdk, "_candidates", list), mock.patch.object(prerequisites, "_pythons", list):
+            with self.assertRaisesRegex(console.ScriptError, "(?s)JDK 25; Python.*apt install openjdk-25-jdk python3"):
+                jdk.environment(with_servers=True)
+
+    def test_only_old_maven_is_replaced_by_the_wrapper(self) -> None:
+        for version, folder in (("3.6.3", prerequisites.WRAPPER), ("3.10.0", self.folder)):
+            for name in ("mvn", "unzip"):
+                self.write(name, f"#!/bin/sh\necho Apache Maven {version}\n").chmod(0o755)
+            with self.subTest(version), mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}"):
+                self.assertEqual(str(folder / "mvn"), shutil.which("mvn", path=jdk.environment()["PATH"]))
+
+    @unittest.skipUnless(shutil.which("unzip"), "the wrapper needs unzip")
+    def test_wrapper_runs_maven(self) -> None:
+        result = self.call(str(prerequisites.WRAPPER / "mvn"), "--version", JAVA_HOME=str(jdk.find_jdk()))
+        self.assertIn("Apache Maven 3.9", result.stdout, result.stderr)
+
+    def test_maven_says_why_it_skips_the_tests(self) -> None:
+        shutil.copy(ROOT / "pom.xml", self.folder)
+        for options, exit_code in (((), 0), (("-Pcli",), 1)):
+            result = self.call("mvn", "-B", "validate", *options, **jdk.environment())
+            self.assertIn("src/test/.aws-sam is missing, so this build skips all tests", result.stdout)
+            self.assertEqual(exit_code, result.returncode)
+
+    def test_sam_validates_the_template(self) -> None:
+        for name in ("template.yaml", "samconfig.toml"):
+            shutil.copy(ROOT / name, self.folder)
+        result = self.call(str(INSTALL_FOLDER / "linters/bin/python"), "-m", "samcli", "validate", "--lint",
+                           SAM_CLI_TELEMETRY="0")
+        self.assertEqual(0, result.returncode, result.stdout + result.stderr)
+
+    @unittest.skipUnless(shutil.which("git"), "needs Git")
+    def test_git_ignores_secrets_and_backups(self) -> None:
+        shutil.copy(ROOT / ".gitignore", self.folder)
+        self.call("git", "init")
+        ignored = ["secret.json", "env.json", "20261217T060000Z-before-restore.snap"]
+        result = self.call("git", "check-ignore", *ignored, "env.example.json", "src/test/resources/openable/new.snap")
+        self.assertEqual(ignored, result.stdout.split())
+
+    def test_only_tests_for_other_machines_may_be_skipped(self) -> None:
+        for reason, passes in (("Assumption failed: Needs Linux, for script", True), ("Assumption failed: later", False)):
+            self.write("TEST-a.xml", f"""<testsuite><testcase classname="A" name="a"/>
+                <testcase classname="A" name="b"><skipped>TestAbortedException: {reason}</skipped></testcase></testsuite>""")
+            counts = results.count(self.folder)
+            self.assertEqual((1, passes), (counts.passed, counts.all_passed))
+
+    def test_new_scripts_need_type_annotations(self) -> None:
+        self.write("new-script", "#!/usr/bin/env python3\ndef main(arguments):\n    pass\n")
+        for name, command in python_lint.commands(self.folder).items():
+            with self.subTest(name):
+                self.assertRegex(self.call(*command).stdout, "missing a type annotation|Missing type annotation")
+
+    def write(self, name: str, text: str) -> pathlib.Path:
+        (self.folder / name).write_text(text)
+        return self.folder / name
+
+    def call(self, *command: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(command, cwd=self.folder, env={**os.environ, **variables}, capture_output=True, text=True)

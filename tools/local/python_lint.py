@@ -1,0 +1,42 @@
+"""Finds the Python files that ruff and mypy check."""
+
+from __future__ import annotations
+
+import pathlib
+
+from . import INSTALL_FOLDER
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+# These have no type annotations. Don't add to this list.
+UNCHECKED = (
+    "demo", "drill", "test", "vault-snapshot", "bench/recover", "bench/run",
+    "src/test/python/lambda_host.py", "src/test/python/scripts_test.py",
+    "tools/fuzz", "tools/install", "tools/localstack-image", "tools/picture", "tools/release", "tools/sam-image",
+    *(f"tools/local/{name}.py" for name in (
+        "__init__", "console", "docker", "java_runtime", "jdk", "pinned_jdk", "pinned_libraries", "program", "results",
+        "template_check")),
+)
+
+
+def commands(root: pathlib.Path = ROOT) -> dict[str, list[str]]:
+    """Returns the command of each linter."""
+    files = [str(file) for file in _files(root)]
+    python = str(INSTALL_FOLDER / "python-linters" / "bin" / "python")
+    return {
+        "ruff": [python, "-m", "ruff", "check", "--no-cache", "--isolated", "--target-version=py39", "--line-length=130",
+                 "--select=E,F,W,B,I,UP,ANN", "--config", f"src=['{root}/tools']", *files],
+        "mypy": ["env", f"MYPYPATH={root}/tools", python, "-m", "mypy", "--strict", "--allow-untyped-calls",
+                 "--follow-imports=silent", "--scripts-are-modules", f"--cache-dir={root}/target/mypy", *files],
+    }
+
+
+def _files(root: pathlib.Path) -> list[pathlib.Path]:
+    candidates = [*root.glob("*"), *(file for folder in (".ci", "bench", "src/test/python", "tools")
+                                     for file in (root / folder).rglob("*"))]
+    return sorted(file for file in candidates if _is_python(file) and file.relative_to(root).as_posix() not in UNCHECKED)
+
+
+def _is_python(file: pathlib.Path) -> bool:
+    if not file.is_file() or file.suffix:
+        return file.suffix == ".py"
+    return file.read_bytes().startswith(b"#!/usr/bin/env python")
