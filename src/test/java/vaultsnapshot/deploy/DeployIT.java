@@ -115,6 +115,16 @@ final class DeployIT {
   }
 
   @Test
+  void variablesForLocalRunsAreAbsent() {
+    assertThat(
+            stack.aws(
+                "lambda get-function-configuration --query Environment --function-name "
+                    + stack.physicalId("SnapshotFunction")))
+        .contains("VAULT_ADDR")
+        .doesNotContain("AWS_ENDPOINT_URL", "S3_PATH_STYLE");
+  }
+
+  @Test
   void samFindsTheStackWithoutItsName() throws Exception {
     Page operations = Page.read("docs/operations.md");
     assertThat(stack.sam(operations.command("sam remote invoke"))).contains("\"checked\"");

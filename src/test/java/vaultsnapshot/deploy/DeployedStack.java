@@ -91,6 +91,7 @@ final class DeployedStack implements AutoCloseable {
     secondCluster.put("ClusterName", "staging");
     Path project = InstalledTools.projectFolder();
     try {
+      Files.createSymbolicLink(folder.resolve("events"), project.resolve("events"));
       Files.copy(project.resolve("target/function.zip"), folder.resolve("function.zip"));
       Files.writeString(
           folder.resolve("template.yaml"),

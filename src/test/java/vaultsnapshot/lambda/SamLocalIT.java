@@ -48,8 +48,11 @@ final class SamLocalIT {
 
   @Test
   void missingVariablesAreExplained() throws Exception {
-    JsonObject answer = SamCli.invoke("sam local invoke SnapshotFunction", folder);
-    assertThat(answer.get("errorMessage").getAsString()).contains("--env-vars", "env.example.json");
+    for (String function : List.of("SnapshotFunction", "AuditFunction")) {
+      JsonObject answer = SamCli.invoke("sam local invoke " + function, folder);
+      assertThat(answer.get("errorMessage").getAsString())
+          .contains("--env-vars", "env.example.json");
+    }
   }
 
   @Test
