@@ -107,7 +107,7 @@ record KvCommand(CommandContext context) {
   }
 
   private static String field(KvSecret secret, String name) {
-    return secret.metadata().map(metadata -> metadata.get(name).getAsString()).orElse("-");
+    return secret.metadata().map(metadata -> metadata.get(name)).map(KvCommand::text).orElse("-");
   }
 
   @Command(

@@ -2,7 +2,6 @@ package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -12,7 +11,6 @@ import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.stream.CopyingInputStream;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.BoundedCall;
 
@@ -59,23 +57,24 @@ public interface SelectedSnapshot extends AutoCloseable {
    */
   default VerifiedSnapshot verify(CommandContext context, BiConsumer<String, byte[]> onEntry)
       throws IOException, InterruptedException {
-    return read(OutputStream.nullOutputStream(), onEntry, "Verifying", context);
+    return read(context, "Verifying", archive -> ArchiveVerifier.verify(archive, onEntry));
   }
 
-  /** Like {@link #verify}, and copies the snapshot at the same time. */
-  default VerifiedSnapshot read(
-      OutputStream copy, BiConsumer<String, byte[]> onEntry, String stage, CommandContext context)
-      throws IOException, InterruptedException {
+  /** Reads an archive to its end. */
+  @FunctionalInterface
+  interface Reader<T> {
+    T read(InputStream archive) throws IOException;
+  }
 
+  /** Reads the snapshot within the time for a transfer, and shows the progress. */
+  default <T> T read(CommandContext context, String stage, Reader<T> reader)
+      throws IOException, InterruptedException {
     Instant deadline = Deadlines.transfer();
     try (ProgressLine progress = new ProgressLine(context);
         InputStream stream = open(deadline)) {
       InputStream withProgress =
           new ProgressInputStream(stream, progress.forStage(stage, sizeBytes()));
-      return BoundedCall.run(
-          () -> ArchiveVerifier.verify(new CopyingInputStream(withProgress, copy), onEntry),
-          deadline,
-          () -> endRead(stream));
+      return BoundedCall.run(() -> reader.read(withProgress), deadline, () -> endRead(stream));
     }
   }
 

@@ -12,9 +12,10 @@ import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.EnteredKeys;
-import vaultsnapshot.recovery.contents.KmsSealKey;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.Seal;
+import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
+import vaultsnapshot.recovery.contents.SealServices;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.WrongKeyException;
 
@@ -27,8 +28,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
   public static final String OWN_KEY = "the cluster's own unseal key";
 
   private final CommandContext context;
-  private final Set<String> shownKmsKeys = new HashSet<>();
-  private final KmsSealKey kms = new KmsSealKey(this::showKmsKey);
+  private final Set<String> shownKeys = new HashSet<>();
+  private final SealServices services = new SealServices(this::showKey);
   private List<byte[]> lastKeys = List.of();
 
   public SnapshotUnsealer(CommandContext context) {
@@ -50,22 +51,18 @@ public final class SnapshotUnsealer implements AutoCloseable {
    */
   public OpenSnapshot unseal(SealedSnapshot snapshot, String keyName)
       throws IOException, InterruptedException {
-    if (!lastKeys.isEmpty()) {
+    if (!lastKeys.isEmpty() && snapshot.seal().hasEnteredKeys()) {
       try {
         return snapshot.unseal(lastKeys);
       } catch (WrongKeyException otherKeys) {
         // The user enters them.
       }
     }
+    Seal seal = snapshot.seal();
     OpenSnapshot opened =
-        switch (snapshot.sealType()) {
-          case "shamir", "static" -> unsealWithEnteredKeys(context, snapshot, keyName);
-          case "awskms" -> snapshot.unseal(kms);
-          default ->
-              throw new ExplainedException(
-                  "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only shamir, static and awskms are supported."
-                      .formatted(snapshot.sealType()));
-        };
+        seal.hasEnteredKeys()
+            ? unsealWithEnteredKeys(context, snapshot, keyName)
+            : snapshot.unseal(services.of(seal).orElseThrow(() -> unsupported(seal)));
     if (!opened.isAuthentic()) {
       context.note(
           "The snapshot's checksums are sealed with another KMS key than its data. If the cluster never had both keys, the snapshot is forged.");
@@ -75,12 +72,20 @@ public final class SnapshotUnsealer implements AutoCloseable {
     return opened;
   }
 
+  private static ExplainedException unsupported(Seal seal) {
+    return new ExplainedException(
+        "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only %s are supported."
+            .formatted(Printable.line(seal.type()), SealServices.SUPPORTED));
+  }
+
   /**
    * Decrypts an older snapshot of a cluster with its present keys, also after a rekey. The caller
    * closes it.
    */
   public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot present) throws IOException {
-    OpenSnapshot opened = older.unsealWith(present, kms);
+    OpenSnapshot opened =
+        older.unsealWith(
+            present, services.of(older.seal()).orElseGet(SealKeyUnwrapper::unavailable));
     if (!opened.isAuthentic()) {
       context.note(
           Printable.line(
@@ -92,13 +97,13 @@ public final class SnapshotUnsealer implements AutoCloseable {
 
   /** Returns whether the user's credentials open snapshots with this seal. */
   public boolean opensWithoutAsking(Seal seal) {
-    return kms.opens(seal);
+    return services.opens(seal);
   }
 
-  /** The ARN comes from the archive, so the user must check that it's the cluster's key. */
-  private void showKmsKey(String arn) {
-    if (shownKmsKeys.add(arn)) {
-      context.note("Decrypting with KMS key " + Printable.line(arn));
+  /** The name comes from the archive, so the user must check that it's the cluster's key. */
+  private void showKey(String name) {
+    if (shownKeys.add(name)) {
+      context.note("Decrypting with " + Printable.line(name));
     }
   }
 

@@ -5,20 +5,24 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 
-/** A verified copy of a snapshot in a temporary file. Closing it deletes the file. */
+/** A verified and unpacked copy of a snapshot in a temporary file. Closing it deletes the file. */
 public final class TemporarySnapshot implements AutoCloseable {
   private final StagedFile file;
+  private final UnpackedArchive content;
   private final SelectedSnapshot original;
   private final ProgressLine progress;
 
   /** Whether counted entries show the progress instead of bytes. */
   private boolean counts;
 
-  private TemporarySnapshot(StagedFile file, SelectedSnapshot original, ProgressLine progress) {
+  private TemporarySnapshot(
+      StagedFile file, UnpackedArchive content, SelectedSnapshot original, ProgressLine progress) {
     this.file = file;
+    this.content = content;
     this.original = original;
     this.progress = progress;
   }
@@ -38,8 +42,9 @@ public final class TemporarySnapshot implements AutoCloseable {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     try {
       file.requireSpace(selected.sizeBytes());
-      selected.read(file, (_, _) -> {}, "Reading", context);
-      return new TemporarySnapshot(file, selected, new ProgressLine(context));
+      UnpackedArchive content =
+          selected.read(context, "Reading", archive -> new UnpackedArchive(archive, file));
+      return new TemporarySnapshot(file, content, selected, new ProgressLine(context));
     } catch (IOException | InterruptedException failure) {
       file.close();
       throw failure;
@@ -58,8 +63,10 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Reads the snapshot. Each later pass over it shows its progress too. */
   public SealedSnapshot read() throws IOException {
-    return new SealedSnapshot(
-        () -> counts ? file.open() : progress.follow(file.open(), "Reading", original.sizeBytes()));
+    return new SealedSnapshot(() ->
+        counts
+            ? content.open(_ -> {}, () -> {})
+            : content.open(progress.forStage("Reading", content.sizeBytes()), progress::clear));
   }
 
   /**

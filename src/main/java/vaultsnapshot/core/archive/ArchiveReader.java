@@ -2,11 +2,11 @@ package vaultsnapshot.core.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a snapshot archive in its order, with constant memory.
@@ -15,16 +15,13 @@ import java.util.function.BiConsumer;
  * {@code SHA256SUMS.sealed}, in this order. Unknown members are skipped, because a later Vault may
  * add some.
  */
-public final class ArchiveReader implements AutoCloseable {
+public final class ArchiveReader implements ArchiveContent {
   static final String META = "meta.json";
   static final String STATE = "state.bin";
   static final String SUMS = "SHA256SUMS";
 
   /** SHA256SUMS encrypted with the cluster's seal. */
   static final String SEALED_SUMS = "SHA256SUMS.sealed";
-
-  /** The rest of longer entries isn't shown, so that memory use stays constant. */
-  private static final int MAX_SHOWN_BYTES = 4 << 10;
 
   private final GzipContent content;
   private final TarReader members;
@@ -34,6 +31,8 @@ public final class ArchiveReader implements AutoCloseable {
   private final MemberContent state;
   private long entries;
   private LastingData lasting = new LastingData(0, 0);
+  private byte @Nullable [] sums;
+  private byte @Nullable [] sealedSums;
 
   /** Reads {@code meta.json}. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
@@ -54,7 +53,7 @@ public final class ArchiveReader implements AutoCloseable {
     }
   }
 
-  /** Returns the text of {@code meta.json}. */
+  @Override
   public String metaJson() {
     return metaJson;
   }
@@ -63,32 +62,43 @@ public final class ArchiveReader implements AutoCloseable {
     return meta;
   }
 
-  /** Returns when the server began to write the archive, rounded to seconds. */
+  @Override
   public Instant time() {
     return time;
   }
 
-  /** Returns the next entry of the database, or nothing after the last one. */
+  @Override
   public Optional<byte[]> readEntry() throws IOException {
-    int length = Math.toIntExact(nextEntry());
+    int length = EntryLimit.require(nextEntry());
     return length == 0 ? Optional.empty() : Optional.of(state.read(length));
+  }
+
+  /** Writes {@code state.bin} to {@code copy} while it is read. Call it before the first entry. */
+  void copyStateTo(OutputStream copy) {
+    state.copyTo(copy);
   }
 
   /**
    * Reads the remaining entries and returns the number of all entries.
    *
-   * @param onEntry receives the key and value of each entry, cut off after 4 KiB
+   * @param shownBytes how much of each entry {@code onEntry} receives
    */
-  long countEntries(Optional<BiConsumer<String, byte[]>> onEntry) throws IOException {
-    for (long length = nextEntry(); length > 0; length = nextEntry()) {
-      int shown =
-          (int) Math.min(length, onEntry.isPresent() ? MAX_SHOWN_BYTES : LastingData.START_BYTES);
-      ByteBuffer entry = ByteBuffer.wrap(state.read(shown));
-      String key = new String(readField(entry), StandardCharsets.UTF_8);
-      lasting = lasting.plus(key, length);
-      onEntry.ifPresent(receiver -> receiver.accept(key, readField(entry)));
+  long countEntries(int shownBytes, EntryStart.Receiver onEntry) throws IOException {
+    EntryStart entry = new EntryStart(shownBytes);
+    long lastingEntries = 0;
+    long lastingBytes = 0;
+    while (state.remaining() > 0) {
+      long offset = state.sizeBytes() - state.remaining();
+      long length = nextEntry();
+      int shown = entry.read(state, length);
+      if (!entry.isShortLived()) {
+        lastingEntries++;
+        lastingBytes += length;
+      }
+      onEntry.accept(entry, offset, length);
       state.skip(length - shown);
     }
+    lasting = new LastingData(lastingEntries, lastingBytes);
     return entries;
   }
 
@@ -97,34 +107,21 @@ public final class ArchiveReader implements AutoCloseable {
     return lasting;
   }
 
-  /**
-   * Reads a field of the Protobuf message {@code StorageEntry{1: key, 2: value}}. It is shorter if
-   * the entry is cut off or damaged.
-   */
-  private static byte[] readField(ByteBuffer entry) {
-    if (entry.hasRemaining()) {
-      entry.get(); // The field's number and type.
-    }
-    long length = 0;
-    byte next = -1;
-    for (int shift = 0; next < 0 && entry.hasRemaining(); shift += 7) {
-      next = entry.get();
-      length |= (long) (next & 0x7f) << shift;
-    }
-    byte[] field = new byte[Math.clamp(length, 0, entry.remaining())];
-    entry.get(field);
-    return field;
-  }
-
-  /** Returns the content of {@code SHA256SUMS}. Read all entries first. */
+  @Override
   public byte[] readSums() throws IOException {
-    members.close(state, STATE);
-    return members.readSmall(SUMS);
+    if (sums == null) {
+      members.close(state, STATE);
+      sums = members.readSmall(SUMS);
+    }
+    return sums;
   }
 
-  /** Returns the encrypted copy of {@code SHA256SUMS}, which follows it. */
+  @Override
   public byte[] readSealedSums() throws IOException {
-    return members.readSmall(SEALED_SUMS);
+    if (sealedSums == null) {
+      sealedSums = members.readSmall(SEALED_SUMS);
+    }
+    return sealedSums;
   }
 
   /** Reads the tar archive to its end and returns its members. */

@@ -2,14 +2,17 @@ package vaultsnapshot.core.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Verifies a snapshot archive while it streams. */
 public final class ArchiveVerifier {
   private static final int MAX_UNKNOWN_CONTENT = 20;
+
+  /** The rest of longer entries isn't shown, so that memory use stays constant. */
+  static final int SHOWN_BYTES = 4 << 10;
 
   private ArchiveVerifier() {}
 
@@ -19,7 +22,7 @@ public final class ArchiveVerifier {
    * @throws DamagedArchiveException if the archive is damaged
    */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
-    return verify(archive, Optional.empty());
+    return verify(archive, LastingData.START_BYTES, (_, _, _) -> {});
   }
 
   /**
@@ -30,35 +33,45 @@ public final class ArchiveVerifier {
    */
   public static VerifiedSnapshot verify(InputStream archive, BiConsumer<String, byte[]> onEntry)
       throws IOException {
-    return verify(archive, Optional.of(onEntry));
+    return verify(
+        archive,
+        SHOWN_BYTES,
+        (entry, _, _) ->
+            onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value()));
   }
 
   private static VerifiedSnapshot verify(
-      InputStream archive, Optional<BiConsumer<String, byte[]>> onEntry) throws IOException {
+      InputStream archive, int shownBytes, EntryStart.Receiver onEntry) throws IOException {
     CompressedBytes compressed = new CompressedBytes(archive);
     try (ArchiveReader reader = new ArchiveReader(compressed)) {
-      long entries = reader.countEntries(onEntry);
-      byte[] sums = reader.readSums();
-      // The verifier can't check the content, because only the cluster's seal decrypts it.
-      if (reader.readSealedSums().length == 0) {
-        throw new DamagedArchiveException(
-            "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
-      }
-      TarReader members = reader.finishMembers();
-      List<String> unknown = new ArrayList<>(members.unknown());
-      unknown.addAll(Sha256Sums.verify(sums, members.sha256()));
-      reader.finish();
-      if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {
-        unknown.add("meta.json Version " + reader.meta().version());
-      }
-      return new VerifiedSnapshot(
-          compressed.sizeBytes(),
-          compressed.sha256(),
-          compressed.crc32c(),
-          reader.meta(),
-          entries,
-          reader.lasting(),
-          unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList());
+      return verify(compressed, reader, shownBytes, onEntry);
     }
+  }
+
+  static VerifiedSnapshot verify(
+      CompressedBytes compressed, ArchiveReader reader, int shownBytes, EntryStart.Receiver onEntry)
+      throws IOException {
+    long entries = reader.countEntries(shownBytes, onEntry);
+    byte[] sums = reader.readSums();
+    // The verifier can't check the content, because only the cluster's seal decrypts it.
+    if (reader.readSealedSums().length == 0) {
+      throw new DamagedArchiveException(
+          "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
+    }
+    TarReader members = reader.finishMembers();
+    List<String> unknown = new ArrayList<>(members.unknown());
+    unknown.addAll(Sha256Sums.verify(sums, members.sha256()));
+    reader.finish();
+    if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {
+      unknown.add("meta.json Version " + reader.meta().version());
+    }
+    return new VerifiedSnapshot(
+        compressed.sizeBytes(),
+        compressed.sha256(),
+        compressed.crc32c(),
+        reader.meta(),
+        entries,
+        reader.lasting(),
+        unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList());
   }
 }

@@ -1,7 +1,5 @@
 package vaultsnapshot.core.archive;
 
-import java.util.regex.Pattern;
-
 /**
  * The size of the data that people would miss. Tokens, leases, AppRole's secret IDs and counters
  * come and go by themselves, and can be most of a snapshot.
@@ -10,14 +8,41 @@ public record LastingData(long entries, long bytes) {
   /** So many bytes at the start of an entry show what it is. */
   static final int START_BYTES = 128;
 
-  private static final Pattern SHORT_LIVED =
-      Pattern.compile(
-          "(?:namespaces/[^/]+/)?(?:sys/(?:token|expire|counters)|auth/[^/]+/(?:secret_id|accessor))/");
+  /**
+   * Returns whether the entry whose key is in this range is short-lived. It compares bytes, because
+   * with C1, a text and a pattern for each entry would cost more than its checksums.
+   */
+  static boolean isShortLived(byte[] key, int start, int end) {
+    int root = Math.max(start, afterName(key, after(key, start, end, "namespaces/"), end));
+    int system = after(key, root, end, "sys/");
+    int login = afterName(key, after(key, root, end, "auth/"), end);
+    return after(key, system, end, "token/") >= 0
+        || after(key, system, end, "expire/") >= 0
+        || after(key, system, end, "counters/") >= 0
+        || after(key, login, end, "secret_id/") >= 0
+        || after(key, login, end, "accessor/") >= 0;
+  }
 
-  /** Adds an entry of the database, unless it is short-lived. */
-  LastingData plus(String key, long entryBytes) {
-    return SHORT_LIVED.matcher(key).lookingAt()
-        ? this
-        : new LastingData(entries + 1, bytes + entryBytes);
+  /** Returns the position after {@code text}, or -1 if it isn't at {@code start}, or that is -1. */
+  private static int after(byte[] key, int start, int end, String text) {
+    if (start < 0 || end - start < text.length()) {
+      return -1;
+    }
+    for (int i = 0; i < text.length(); i++) {
+      if (key[start + i] != text.charAt(i)) {
+        return -1;
+      }
+    }
+    return start + text.length();
+  }
+
+  /** Like {@link #after}, for any name with its slash. */
+  private static int afterName(byte[] key, int start, int end) {
+    for (int i = start; i >= 0 && i < end; i++) {
+      if (key[i] == '/') {
+        return i > start ? i + 1 : -1;
+      }
+    }
+    return -1;
   }
 }

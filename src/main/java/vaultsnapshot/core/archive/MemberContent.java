@@ -1,6 +1,7 @@
 package vaultsnapshot.core.archive;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
@@ -13,12 +14,18 @@ final class MemberContent {
   private int position;
   private int limit;
   private long bytesAfterWindow;
+  private OutputStream copy = OutputStream.nullOutputStream();
 
   MemberContent(GzipContent content, long sizeBytes) {
     this.content = content;
     this.sizeBytes = sizeBytes;
     this.window = content.window();
     this.bytesAfterWindow = sizeBytes;
+  }
+
+  /** Writes the content to {@code out} while it is read. Call it before the first byte. */
+  void copyTo(OutputStream out) {
+    copy = out;
   }
 
   long sizeBytes() {
@@ -49,6 +56,12 @@ final class MemberContent {
   /** Returns the next {@code count} bytes, at most {@link #remaining()}. */
   byte[] read(int count) throws IOException {
     byte[] bytes = new byte[count];
+    read(bytes, count);
+    return bytes;
+  }
+
+  /** Reads the next {@code count} bytes, at most {@link #remaining()}, into {@code bytes}. */
+  void read(byte[] bytes, int count) throws IOException {
     for (int filled = 0; filled < count; ) {
       refillIfEmpty();
       int step = Math.min(count - filled, limit - position);
@@ -56,7 +69,6 @@ final class MemberContent {
       position += step;
       filled += step;
     }
-    return bytes;
   }
 
   /** Returns the SHA-256 in hexadecimal. Call it once, after reading the complete content. */
@@ -74,6 +86,7 @@ final class MemberContent {
       position = limit - taken;
       bytesAfterWindow -= taken;
       sha256.update(window, position, taken);
+      copy.write(window, position, taken);
     }
   }
 }

@@ -29,9 +29,15 @@ public final class StagedFile extends OutputStream {
   /** Free space that is left for other files in the directory. */
   private static final long RESERVE_BYTES = 16L << 20;
 
+  /** Asking for the free space takes longer than a small write. */
+  private static final long MAX_UNCHECKED_BYTES = RESERVE_BYTES / 2;
+
   private final Path directory;
   private final LongSupplier freeSpace;
   private final FileChannel channel;
+
+  /** So many bytes can be written before the free space is checked again. */
+  private long allowedBytes;
 
   StagedFile(Path directory, LongSupplier freeSpace) throws IOException {
     this.directory = directory;
@@ -61,11 +67,23 @@ public final class StagedFile extends OutputStream {
    */
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
-    requireSpace(length);
+    if (length > allowedBytes) {
+      requireSpace(length);
+    }
+    allowedBytes -= length;
     ByteBuffer source = ByteBuffer.wrap(bytes, offset, length);
     while (source.hasRemaining()) {
       channel.write(source);
     }
+  }
+
+  /** Adds the rest of a stream in large writes, and returns the file's size. */
+  public long append(InputStream in) throws IOException {
+    byte[] buffer = new byte[256 << 10];
+    for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; ) {
+      write(buffer, 0, count);
+    }
+    return sizeBytes();
   }
 
   /**
@@ -81,6 +99,7 @@ public final class StagedFile extends OutputStream {
           "%s is too small for the snapshot: %d more bytes are needed, but only %d are free. Set TMPDIR to another folder. In Lambda, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
               .formatted(directory, needed, usable));
     }
+    allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }
 
   /** Removes the content, so that it can be written again. */
@@ -94,7 +113,12 @@ public final class StagedFile extends OutputStream {
 
   /** Opens the content at its beginning. The stream fails once the file is closed. */
   public InputStream open() {
-    return new FileInput();
+    return openAt(0);
+  }
+
+  /** Like {@link #open}, but leaves out the first bytes. */
+  public InputStream openAt(long position) {
+    return new FileInput(position);
   }
 
   /** Deletes the file. */
@@ -106,6 +130,10 @@ public final class StagedFile extends OutputStream {
   /** Has its own position, so that the file can be read several times. */
   private final class FileInput extends BulkReadInputStream {
     private long position;
+
+    FileInput(long position) {
+      this.position = position;
+    }
 
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {

@@ -12,9 +12,13 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Decrypts AES-256-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16 bytes). */
 final class AesGcm {
-  private static final int NONCE_BYTES = 12;
+  static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Set<Integer> KEY_BYTES = Set.of(16, 24, 32);
+
+  /** Creating a cipher takes longer than decrypting an entry. */
+  private static final ThreadLocal<Cipher> DECRYPTOR = ThreadLocal.withInitial(AesGcm::newCipher);
 
   private AesGcm() {}
 
@@ -24,7 +28,7 @@ final class AesGcm {
    */
   static Optional<byte[]> decrypt(byte[] key, byte[] message, int start, byte[] additionalData) {
     int ciphertext = start + NONCE_BYTES;
-    if (message.length < ciphertext + TAG_BYTES || !Set.of(16, 24, 32).contains(key.length)) {
+    if (message.length < ciphertext + TAG_BYTES || !KEY_BYTES.contains(key.length)) {
       return Optional.empty();
     }
     try {
@@ -42,6 +46,11 @@ final class AesGcm {
   static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
+    return encrypt(key, nonce, content, additionalData);
+  }
+
+  /** Never use a key and a nonce for two different contents. */
+  static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
     try {
       Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, nonce, additionalData);
       byte[] message = Arrays.copyOf(nonce, NONCE_BYTES + content.length + TAG_BYTES);
@@ -54,9 +63,17 @@ final class AesGcm {
 
   private static Cipher cipher(int mode, byte[] key, byte[] nonce, byte[] additionalData)
       throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    Cipher cipher = mode == Cipher.DECRYPT_MODE ? DECRYPTOR.get() : newCipher();
     cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BYTES * 8, nonce));
     cipher.updateAAD(additionalData);
     return cipher;
+  }
+
+  private static Cipher newCipher() {
+    try {
+      return Cipher.getInstance("AES/GCM/NoPadding");
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
+    }
   }
 }

@@ -28,8 +28,8 @@ public final class EnteredKeys implements AutoCloseable {
 
   public EnteredKeys(SealedSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
-    this.required = snapshot.requiredUnsealKeys();
-    this.isStatic = snapshot.sealType().equals("static");
+    this.isStatic = snapshot.seal().isStatic();
+    this.required = isStatic ? 1 : snapshot.requiredUnsealKeys();
   }
 
   /** Adds the keys in this line and erases it. Returns why it contains no new one, if so. */

@@ -3,30 +3,34 @@ package vaultsnapshot.recovery.contents;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.ArchiveReader;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 
 /** Reads the entries of an archive, one at a time. */
 public final class EntryReader implements Closeable {
   private final InputStream in;
-  private final ArchiveReader archive;
+  private final ArchiveContent archive;
   private byte[] bytes = {};
 
   /** Whether the last search ended at an entry that the next one must examine too. */
   private boolean isAhead;
 
   private ProtobufMessage entry = ProtobufMessage.parse(bytes);
+  private byte[] key = {};
 
   /** Closing the reader closes {@code in}. */
   public EntryReader(InputStream in) throws IOException {
     this.in = in;
-    this.archive = new ArchiveReader(in);
+    this.archive = in instanceof ArchiveContent unpacked ? unpacked : new ArchiveReader(in);
   }
 
   /** Returns the archive, to read what stands before and after the entries. */
-  public ArchiveReader archive() {
+  public ArchiveContent archive() {
     return archive;
   }
 
@@ -37,23 +41,35 @@ public final class EntryReader implements Closeable {
   public boolean next(String prefix) throws IOException {
     byte[] wanted = prefix.getBytes(StandardCharsets.UTF_8);
     while (isAhead || read()) {
-      byte[] key = entry.bytes(1);
       int length = Math.min(key.length, wanted.length);
       int order = Arrays.compareUnsigned(key, 0, length, wanted, 0, wanted.length);
       isAhead = order > 0;
       if (order >= 0) {
         return order == 0;
       }
+      archive.skipTowards(wanted);
     }
     return false;
   }
 
+  /** Saves time by leaving out some of the next entries in a folder, which ends with a slash. */
+  void skipMostOf(String folder) {
+    byte[] end = folder.getBytes(StandardCharsets.UTF_8);
+    end[end.length - 1]++;
+    archive.skipTowards(end);
+  }
+
   private boolean read() throws IOException {
     Optional<byte[]> next = archive.readEntry();
-    next.ifPresent(read -> {
-      bytes = read;
-      entry = ProtobufMessage.parse(read);
-    });
+    if (next.isPresent()) {
+      bytes = next.get();
+      try {
+        entry = ProtobufMessage.parse(bytes);
+      } catch (BufferUnderflowException otherFormat) {
+        throw new DamagedArchiveException("an entry of state.bin has no key and value");
+      }
+      key = entry.bytes(1);
+    }
     return next.isPresent();
   }
 
@@ -68,7 +84,7 @@ public final class EntryReader implements Closeable {
   }
 
   public String key() {
-    return entry.text(1);
+    return new String(key, StandardCharsets.UTF_8);
   }
 
   public byte[] value() {

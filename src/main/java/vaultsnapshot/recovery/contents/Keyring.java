@@ -1,9 +1,10 @@
 package vaultsnapshot.recovery.contents;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -11,9 +12,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.EntryLimit;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 
@@ -30,14 +33,27 @@ public final class Keyring implements AutoCloseable {
 
   private final Map<Integer, byte[]> keys = new HashMap<>();
 
+  private record Stored(@SerializedName("Keys") List<Key> keys) {}
+
+  private record Key(@SerializedName("Term") int term, @SerializedName("Value") String value) {
+    byte[] bytes(String entryKey) throws ExplainedException {
+      try {
+        return Base64.getDecoder().decode(value);
+      } catch (IllegalArgumentException notBase64) {
+        throw StoredJson.unknownForm(entryKey);
+      }
+    }
+  }
+
   Keyring(byte[] entry, byte[] rootKey) throws IOException {
     byte[] json = decrypt(ENTRY, entry, rootKey);
-    for (JsonElement element : parse(ENTRY, json).getAsJsonArray("Keys")) {
-      JsonObject key = element.getAsJsonObject();
-      byte[] value = Base64.getDecoder().decode(key.get("Value").getAsString());
-      keys.put(key.get("Term").getAsInt(), value);
+    for (Key key : StoredJson.read(ENTRY, json, Stored.class).keys()) {
+      keys.put(key.term(), key.bytes(ENTRY));
     }
     Arrays.fill(json, (byte) 0);
+    if (keys.isEmpty()) {
+      throw StoredJson.unknownForm(ENTRY);
+    }
   }
 
   /** Creates a copy that is erased separately. */
@@ -47,17 +63,15 @@ public final class Keyring implements AutoCloseable {
 
   /** Returns the key in an entry that contains a single one, and erases {@code content}. */
   static byte[] keyIn(String entryKey, byte[] content) throws IOException {
-    byte[] key =
-        Base64.getDecoder().decode(Json.text(parse(entryKey, content), "Value").orElse(""));
+    byte[] key = StoredJson.read(entryKey, content, Key.class).bytes(entryKey);
     Arrays.fill(content, (byte) 0);
     return key;
   }
 
   /** Returns whether this keyring has all keys of an earlier one. */
   boolean contains(Keyring earlier) {
-    return !earlier.keys.isEmpty()
-        && earlier.keys.entrySet().stream()
-            .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
+    return earlier.keys.entrySet().stream()
+        .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
   }
 
   /** Key numbers are small, so encrypted values begin with 0. Unencrypted values are text. */
@@ -94,9 +108,17 @@ public final class Keyring implements AutoCloseable {
   public static JsonObject parse(String name, byte[] content) throws IOException {
     byte[] json = content;
     if (content.length > 0 && content[0] == 'G') {
-      json =
-          new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))
-              .readAllBytes();
+      try (InputStream in =
+          new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
+        json = in.readNBytes(EntryLimit.MAX_BYTES + 1);
+      } catch (IOException notGzip) {
+        throw StoredJson.unknownForm(name);
+      }
+      if (json.length > EntryLimit.MAX_BYTES) {
+        throw new ExplainedException(
+            "%s can't be read, because it has more than %d MiB when it is decompressed."
+                .formatted(name, EntryLimit.MAX_BYTES >> 20));
+      }
     }
     return Json.object(new String(json, StandardCharsets.UTF_8))
         .orElseThrow(() ->

@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,19 +46,6 @@ public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper
                   keyArn,
                   keyArn.contains(":key/mrk-") ? ", or set AWS_REGION to a replica's Region" : ""),
           failure);
-    }
-  }
-
-  /** Returns whether the user's AWS credentials can decrypt snapshots with this seal. */
-  public boolean opens(Seal seal) {
-    if (!seal.type().equals("awskms") || seal.keyId().isEmpty()) {
-      return false;
-    }
-    try {
-      Arrays.fill(new SealedMessage(seal.rootKeyBytes()).unwrapKey(this), (byte) 0);
-      return true;
-    } catch (IOException denied) {
-      return false;
     }
   }
 

@@ -5,27 +5,76 @@ import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 
 /** Reads the metadata of a KV v2 secret, which is Vault's protobuf message {@code KeyMetadata}. */
 public final class KvMetadata {
-  private final ProtobufMessage message;
+  private final String name;
+  private final long currentVersion;
+  private final List<Version> versions = new ArrayList<>(1);
+  private final Settings settings;
+  private final Map<String, String> custom = new TreeMap<>();
 
+  /** A missing time is {@link Instant#EPOCH}. */
+  private record Version(long number, Instant created, Instant deletion, boolean destroyed) {}
+
+  /** The settings that secrets and engines have in common. */
+  private record Settings(long maxVersions, boolean casRequired, long deleteAfterSeconds) {
+    Settings(ProtobufMessage message, int firstField) {
+      this(
+          message.number(firstField),
+          message.number(firstField + 1) > 0,
+          message.message(firstField + 2).number(1));
+    }
+
+    JsonObject json() {
+      return Json.of(
+          "max_versions", maxVersions,
+          "cas_required", casRequired,
+          "delete_version_after", duration(deleteAfterSeconds));
+    }
+  }
+
+  /** Like {@link #read}, but another format causes an unchecked exception. */
   public KvMetadata(byte[] content) {
-    this.message = ProtobufMessage.parse(content);
+    this(ProtobufMessage.parse(content));
+  }
+
+  private KvMetadata(ProtobufMessage message) {
+    name = message.text(1);
+    currentVersion = message.number(3);
+    settings = new Settings(message, 7);
+    for (ProtobufMessage entry : message.messages(2)) {
+      ProtobufMessage version = entry.message(2);
+      versions.add(
+          new Version(
+              entry.number(1),
+              instant(version.message(1)),
+              instant(version.message(2)),
+              version.number(3) != 0));
+    }
+    message.messages(10).forEach(pair -> custom.put(pair.text(1), pair.text(2)));
+  }
+
+  /** Reads the decrypted content of the entry {@code key}. */
+  public static KvMetadata read(String key, byte[] content) throws ExplainedException {
+    return ProtobufMessage.read(key, content, KvMetadata::new);
   }
 
   /** Returns the secret's path below its mount. */
   public String name() {
-    return message.text(1);
+    return name;
   }
 
   /** Returns 0 if the secret has no version yet. */
   public long currentVersion() {
-    return message.number(3);
+    return currentVersion;
   }
 
   /**
@@ -35,54 +84,54 @@ public final class KvMetadata {
    * @param takenAt the archive's time, which is rounded to seconds
    */
   public boolean isDeleted(Instant takenAt) {
-    Optional<ProtobufMessage> current = version(currentVersion());
-    if (current.isEmpty() || current.get().number(3) != 0) {
+    Optional<Version> current = version(currentVersion);
+    if (current.isEmpty() || current.get().destroyed()) {
       return true;
     }
-    ProtobufMessage deletion = current.get().message(2);
-    return !time(deletion).isEmpty() && !instant(deletion).isAfter(takenAt.plusSeconds(1));
+    Instant deletion = current.get().deletion();
+    return !deletion.equals(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
   }
 
-  private Optional<ProtobufMessage> version(long number) {
-    return message.messages(2).stream()
-        .filter(entry -> entry.number(1) == number)
-        .map(entry -> entry.message(2))
-        .findFirst();
+  private Optional<Version> version(long number) {
+    return versions.stream().filter(version -> version.number() == number).findFirst();
   }
 
   /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
   public List<Long> readableVersions() {
-    return message.messages(2).stream()
-        .filter(version -> version.message(2).number(3) == 0)
-        .map(version -> version.number(1))
-        .sorted()
-        .toList();
+    List<Long> readable = new ArrayList<>(versions.size());
+    for (Version version : versions) {
+      if (!version.destroyed()) {
+        readable.add(version.number());
+      }
+    }
+    readable.sort(null);
+    return readable;
   }
 
   /** Returns the {@code metadata} that Vault's API returns for this version, if it exists. */
   public Optional<JsonObject> describe(long number) {
-    return version(number).map(version -> describe(number, version));
+    return version(number).map(this::describe);
   }
 
-  private JsonObject describe(long number, ProtobufMessage version) {
-    JsonObject description = Json.of("created_time", time(version.message(1)));
-    description.add("custom_metadata", custom().isEmpty() ? JsonNull.INSTANCE : custom());
-    description.addProperty("deletion_time", time(version.message(2)));
-    description.addProperty("destroyed", version.number(3) == 1);
-    description.addProperty("version", number);
+  private JsonObject describe(Version version) {
+    JsonObject description = Json.of("created_time", time(version.created()));
+    description.add("custom_metadata", custom.isEmpty() ? JsonNull.INSTANCE : custom());
+    description.addProperty("deletion_time", time(version.deletion()));
+    description.addProperty("destroyed", version.destroyed());
+    description.addProperty("version", version.number());
     return description;
   }
 
   /** Returns when a version was written, or an empty text if it doesn't exist. */
   public String createdTime(long number) {
-    return describe(number).map(version -> version.get("created_time").getAsString()).orElse("");
+    return version(number).map(version -> time(version.created())).orElse("");
   }
 
   /** Returns the custom metadata and all settings, as the API has them. */
   public JsonObject settings() {
-    JsonObject settings = settings(message, 7);
-    settings.add("custom_metadata", custom());
-    return settings;
+    JsonObject json = settings.json();
+    json.add("custom_metadata", custom());
+    return json;
   }
 
   /**
@@ -91,10 +140,7 @@ public final class KvMetadata {
    * @param firstField the number of the message's field {@code max_versions}
    */
   public static JsonObject settings(ProtobufMessage message, int firstField) {
-    return Json.of(
-        "max_versions", message.number(firstField),
-        "cas_required", message.number(firstField + 1) > 0,
-        "delete_version_after", duration(message.message(firstField + 2).number(1)));
+    return new Settings(message, firstField).json();
   }
 
   /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */
@@ -105,16 +151,17 @@ public final class KvMetadata {
   }
 
   private JsonObject custom() {
-    JsonObject custom = new JsonObject();
-    message.messages(10).stream()
-        .sorted(Comparator.comparing(pair -> pair.text(1)))
-        .forEach(pair -> custom.addProperty(pair.text(1), pair.text(2)));
-    return custom;
+    JsonObject json = new JsonObject();
+    custom.forEach(json::addProperty);
+    return json;
   }
 
   /** Formats a timestamp as Vault does. A missing one is an empty text. */
   public static String time(ProtobufMessage timestamp) {
-    Instant time = instant(timestamp);
+    return time(instant(timestamp));
+  }
+
+  private static String time(Instant time) {
     return time.equals(Instant.EPOCH)
         ? ""
         : DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.atOffset(ZoneOffset.UTC));

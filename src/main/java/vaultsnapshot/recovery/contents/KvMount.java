@@ -21,10 +21,7 @@ public record KvMount(String path, String storage, boolean versioned) {
     String folder = namespace.folderOf(engine);
     return switch (engine(engine.description())) {
       case V1 -> Optional.of(new KvMount(engine.path(), folder, false));
-      case V2 -> {
-        String uuid = engine.description().get("backend_aware_uuid").getAsString();
-        yield Optional.of(new KvMount(engine.path(), folder + uuid + "/", true));
-      }
+      case V2 -> Optional.of(new KvMount(engine.path(), folder + engine.backendUuid() + "/", true));
       default -> Optional.empty();
     };
   }
@@ -35,7 +32,7 @@ public record KvMount(String path, String storage, boolean versioned) {
    * @param mount its description in a mount table or in a response of the server
    */
   public static String engine(JsonObject mount) {
-    String type = mount.get("type").getAsString();
+    String type = Json.text(mount, "type").orElse("");
     if (!Set.of("kv", "generic").contains(type)) {
       return type;
     }

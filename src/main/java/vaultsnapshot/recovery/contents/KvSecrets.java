@@ -47,7 +47,7 @@ public record KvSecrets(Namespace namespace) {
       String path = mount.path() + reader.key().substring(mount.storage().length());
       return new KvSecret(path, new JsonObject());
     }
-    KvMetadata metadata = new KvMetadata(namespace.decrypt(reader));
+    KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
     return new KvSecret(
         mount.path() + metadata.name(),
         new JsonObject(),
@@ -65,7 +65,8 @@ public record KvSecrets(Namespace namespace) {
       // An engine whose settings were never changed has no such entry.
       byte[] settings =
           reader.find(mount.get().storage() + "config") ? namespace.decrypt(reader) : new byte[0];
-      return KvMetadata.settings(ProtobufMessage.parse(settings), 1);
+      return ProtobufMessage.read(
+          engine.path(), settings, message -> KvMetadata.settings(message, 1));
     }
   }
 
@@ -146,7 +147,8 @@ public record KvSecrets(Namespace namespace) {
     List<Content<KvSecret>> found = new ArrayList<>();
     if (mount.versioned()) {
       new KvVersions(namespace, mount)
-          .read(
+          .readOne(
+              name,
               (metadata, _) ->
                   metadata.name().equals(name)
                       ? Optional.of(readableVersion(path, metadata, version))

@@ -3,14 +3,16 @@ package vaultsnapshot.recovery.contents;
 import com.google.gson.JsonNull;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -25,7 +27,7 @@ public final class KvVersions {
   private final Namespace namespace;
   private final KvMount mount;
   private final List<Version> unsalted = new ArrayList<>();
-  private final Map<String, Version> wanted = new HashMap<>();
+  private final NavigableMap<String, Version> wanted = new TreeMap<>();
   private boolean hasNoSalt;
 
   private record Version(KvMetadata secret, long number) {}
@@ -44,27 +46,55 @@ public final class KvVersions {
   /** Reads one version of each chosen secret. Also names those whose data is missing. */
   void read(Choice choice, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
+    read(mount.namePrefix(), choice, receiver);
+  }
+
+  /** Like {@link #read(Choice, Content.Visitor)}, for a choice that wants only this secret. */
+  void readOne(String name, Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    String prefix = mount.namePrefix();
+    Optional<String> key = KvNames.of(namespace, mount).map(names -> names.metadataKey(name));
     try (EntryReader reader = namespace.open()) {
-      while (reader.next(mount.storage())) {
-        String key = reader.key();
-        if (key.startsWith(mount.namePrefix())) {
-          KvMetadata secret = new KvMetadata(namespace.decrypt(reader));
-          choice
-              .version(secret, reader.archive().time())
-              .ifPresent(number -> unsalted.add(new Version(secret, number)));
-        } else if (key.equals(mount.storage() + "salt")) {
-          useSalt(new String(namespace.decrypt(reader), StandardCharsets.UTF_8));
-        } else if (key.startsWith(mount.storage() + "versions/")) {
-          if (!unsalted.isEmpty()) {
-            useTimes();
+      // Otherwise all are searched, in case that a server encrypts names in another way.
+      if (key.isPresent() && reader.find(key.get()) && metadata(reader).name().equals(name)) {
+        prefix = key.get();
+      }
+    }
+    read(prefix, choice, receiver);
+  }
+
+  private KvMetadata metadata(EntryReader entry) throws IOException {
+    return KvMetadata.read(entry.key(), namespace.decrypt(entry));
+  }
+
+  private void read(String namePrefix, Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    try (EntryReader reader = namespace.open()) {
+      while (reader.next(namePrefix)) {
+        KvMetadata secret = metadata(reader);
+        choice
+            .version(secret, reader.archive().time())
+            .ifPresent(number -> unsalted.add(new Version(secret, number)));
+      }
+      if (reader.find(mount.storage() + "salt")) {
+        useSalt(new String(namespace.decrypt(reader), StandardCharsets.UTF_8));
+      } else {
+        useTimes();
+      }
+      String versions = mount.storage() + "versions/";
+      while (!wanted.isEmpty()) {
+        if (!reader.next(hasNoSalt ? versions : wanted.firstKey())) {
+          if (hasNoSalt) {
+            break;
           }
-          if (wanted.containsKey(key) || hasNoSalt) {
-            Content<byte[]> content = namespace.content(reader);
-            Version version = wanted.remove(hasNoSalt ? createdTime(content) : key);
-            if (version != null) {
-              receiver.accept(path(version), () -> secret(version, content));
-            }
-          }
+          unsalted.add(wanted.pollFirstEntry().getValue());
+          continue;
+        }
+        Content<byte[]> content = namespace.content(reader);
+        Version version =
+            wanted.remove(hasNoSalt ? createdTime(reader.key(), content) : reader.key());
+        if (version != null) {
+          receiver.accept(path(version), () -> secret(version, content));
         }
       }
     }
@@ -83,8 +113,9 @@ public final class KvVersions {
     return mount.path() + version.secret().name();
   }
 
-  private static String createdTime(Content<byte[]> version) throws IOException {
-    return KvMetadata.time(ProtobufMessage.parse(version.read()).message(2));
+  private static String createdTime(String key, Content<byte[]> version) throws IOException {
+    return ProtobufMessage.read(
+        key, version.read(), message -> KvMetadata.time(message.message(2)));
   }
 
   /**
@@ -108,7 +139,7 @@ public final class KvVersions {
 
   private KvSecret secret(Version version, Content<byte[]> content) throws IOException {
     String path = path(version);
-    byte[] data = ProtobufMessage.parse(content.read()).bytes(1);
+    byte[] data = ProtobufMessage.read(path, content.read(), message -> message.bytes(1));
     return new KvSecret(
         path,
         Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : Keyring.parse(path, data),
@@ -125,12 +156,11 @@ public final class KvVersions {
 
   /** Returns the key of the entry with a version's data. */
   public static String key(KvMount mount, String salt, String name, long version) {
-    String hash = sha256(salt + name + "|" + version);
+    String hash = HexFormat.of().formatHex(hash(Sha256.newDigest(), salt, name, version));
     return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
-  private static String sha256(String text) {
-    return HexFormat.of()
-        .formatHex(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+  static byte[] hash(MessageDigest sha256, String salt, String name, long version) {
+    return sha256.digest((salt + name + "|" + version).getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -6,6 +6,8 @@ import com.google.gson.JsonPrimitive;
 import java.time.Duration;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -39,14 +41,39 @@ public record Mount(String table, JsonObject description) {
           "userpass",
           "approle");
 
+  /**
+   * Reads a mount of the entry {@code key}. The description stays whole, because it is written to
+   * other snapshots.
+   *
+   * @throws ExplainedException if it lacks a field that the methods here need
+   */
+  static Mount read(String key, String table, JsonObject description) throws ExplainedException {
+    Mount mount = new Mount(table, description);
+    boolean isVersioned = KvMount.engine(description).equals(KvMount.V2);
+    if (Stream.of("path", "type", "uuid").map(mount::text).anyMatch(String::isEmpty)
+        || (isVersioned && mount.backendUuid().isEmpty())) {
+      throw StoredJson.unknownForm(key);
+    }
+    return mount;
+  }
+
+  private String text(String field) {
+    return Json.text(description, field).orElse("");
+  }
+
+  /** Returns the folder that KV v2 has inside {@link #folder}. */
+  String backendUuid() {
+    return text("backend_aware_uuid");
+  }
+
   /** Returns the path as in Vault's policies, such as {@code secret/} or {@code auth/ldap/}. */
   public String path() {
-    return (isLogin() ? "auth/" : "") + description.get("path").getAsString();
+    return (isLogin() ? "auth/" : "") + text("path");
   }
 
   /** Returns the plugin's name, such as {@code kv}. */
   public String type() {
-    return description.get("type").getAsString();
+    return text("type");
   }
 
   /** Returns its plugin's place in the catalog, such as {@code auth/ldap}. */
@@ -123,7 +150,9 @@ public record Mount(String table, JsonObject description) {
 
   /** Converts a duration: Vault stores nanoseconds, and its API has seconds. */
   public static JsonElement seconds(JsonElement stored) {
-    return new JsonPrimitive(Duration.ofNanos(stored.getAsLong()).toSeconds());
+    return stored instanceof JsonPrimitive nanos && nanos.isNumber()
+        ? new JsonPrimitive(Duration.ofNanos(nanos.getAsLong()).toSeconds())
+        : stored;
   }
 
   /** Returns whether it isn't in a namespace of Vault Enterprise. */
@@ -133,7 +162,7 @@ public record Mount(String table, JsonObject description) {
 
   /** Returns the folder of its entries, below {@code logical/} or {@code auth/}. */
   public String uuid() {
-    return description.get("uuid").getAsString();
+    return text("uuid");
   }
 
   /**

@@ -49,7 +49,11 @@ public record MountTables(OpenSnapshot snapshot, String folder) {
         JsonObject content = snapshot.json(key).orElseThrow();
         List<JsonObject> all =
             content.has("entries") ? Json.objects(content, "entries") : List.of(content);
-        entries.put(key, all.stream().map(mount -> new Mount(table, mount)).toList());
+        List<Mount> mounts = new ArrayList<>();
+        for (JsonObject description : all) {
+          mounts.add(Mount.read(key, table, description));
+        }
+        entries.put(key, List.copyOf(mounts));
       }
     }
     return entries;

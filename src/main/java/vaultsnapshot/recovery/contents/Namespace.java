@@ -23,6 +23,8 @@ public final class Namespace {
   private final String folder;
   private final List<Mount> mounts;
 
+  private record Stored(String uuid, String path) {}
+
   private Namespace(OpenSnapshot snapshot, String folder) throws IOException {
     this.snapshot = snapshot;
     this.folder = folder;
@@ -68,9 +70,9 @@ public final class Namespace {
   private static void addChildren(OpenSnapshot snapshot, String parent, Map<String, String> folders)
       throws IOException {
     for (String key : snapshot.keys(parent + LIST)) {
-      JsonObject child = snapshot.json(key).orElseThrow();
-      String folder = "namespaces/" + child.get("uuid").getAsString() + "/";
-      folders.put(child.get("path").getAsString(), folder);
+      Stored child = snapshot.read(key, Stored.class).orElseThrow();
+      String folder = "namespaces/" + child.uuid() + "/";
+      folders.put(child.path(), folder);
       if (!hasOwnKeys(snapshot, folder)) {
         addChildren(snapshot, folder, folders);
       }

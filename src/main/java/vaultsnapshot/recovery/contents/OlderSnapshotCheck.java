@@ -71,7 +71,7 @@ record OlderSnapshotCheck(
 
   /** A forger can own a KMS key too, but only one of the cluster leads to the cluster's keyring. */
   private boolean isSealedWithFormerKey() throws IOException {
-    if (!older.sealType().equals("awskms")) {
+    if (!older.checksums().message().hasWrappedKey()) {
       return false;
     }
     try (OpenSnapshot byItself = older.unseal(external)) {

@@ -141,6 +141,12 @@ public record OpenSnapshot(
     return value == null ? Optional.empty() : Optional.of(json(key, value));
   }
 
+  /** Reads one of {@link #entries} into a record, as {@link StoredJson} does. */
+  public <T extends Record> Optional<T> read(String key, Class<T> form) throws IOException {
+    Optional<JsonObject> json = json(key);
+    return json.isEmpty() ? Optional.empty() : Optional.of(StoredJson.read(key, json.get(), form));
+  }
+
   @Override
   public String toString() {
     return "open snapshot";

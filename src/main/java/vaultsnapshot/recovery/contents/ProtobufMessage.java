@@ -4,62 +4,103 @@ import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import vaultsnapshot.core.errors.ExplainedException;
 
 /** Reads a protobuf message. Fields have numbers, and missing fields are 0 or empty. */
 public final class ProtobufMessage {
-  private final Map<Integer, Long> numbers = new HashMap<>();
-  private final Map<Integer, List<byte[]>> texts = new HashMap<>();
+  private static final Field MISSING = new Field(0, 0, 0, 0);
 
-  private ProtobufMessage() {}
+  private final byte[] bytes;
+  private final List<Field> fields = new ArrayList<>();
 
-  /**
-   * Parses a message that was verified before. Vault's messages have only numbers and texts.
-   *
-   * @throws BufferUnderflowException if the message has another format
-   */
-  public static ProtobufMessage parse(byte[] bytes) {
-    ProtobufMessage message = new ProtobufMessage();
-    ByteBuffer rest = ByteBuffer.wrap(bytes);
+  /** A number, or the place of a text. Texts aren't copied before they are needed. */
+  private record Field(int tag, long number, int start, int end) {}
+
+  private ProtobufMessage(byte[] bytes, int start, int end) {
+    this.bytes = bytes;
+    ByteBuffer rest = ByteBuffer.wrap(bytes, start, end - start);
     while (rest.hasRemaining()) {
       int tag = (int) readNumber(rest);
       long number = readNumber(rest);
+      int textStart = rest.position();
       if ((tag & 7) == 2) {
         if (number < 0 || number > rest.remaining()) {
           throw new BufferUnderflowException();
         }
-        byte[] text = new byte[(int) number];
-        rest.get(text);
-        message.texts.computeIfAbsent(tag >>> 3, absent -> new ArrayList<>()).add(text);
-      } else {
-        message.numbers.put(tag >>> 3, number);
+        rest.position(textStart + (int) number);
       }
+      fields.add(new Field(tag, number, textStart, rest.position()));
     }
-    return message;
+  }
+
+  /**
+   * Parses a message, whose bytes must stay unchanged. Vault's messages have only numbers and
+   * texts.
+   *
+   * @throws BufferUnderflowException if the message has another format
+   */
+  public static ProtobufMessage parse(byte[] bytes) {
+    return new ProtobufMessage(bytes, 0, bytes.length);
+  }
+
+  /**
+   * Reads a stored message into a value.
+   *
+   * @param name the entry's key or the item's path, for the error message
+   * @throws ExplainedException if the message, or one that {@code form} reads, has another format
+   */
+  public static <T> T read(String name, byte[] bytes, Function<ProtobufMessage, T> form)
+      throws ExplainedException {
+    try {
+      return form.apply(parse(bytes));
+    } catch (BufferUnderflowException | DateTimeException | ArithmeticException otherFormat) {
+      throw StoredJson.unknownForm(name);
+    }
   }
 
   public long number(int field) {
-    return numbers.getOrDefault(field, 0L);
+    return last(field << 3).number();
   }
 
   public byte[] bytes(int field) {
-    return texts.getOrDefault(field, List.of(new byte[0])).getLast();
+    Field text = last(field << 3 | 2);
+    return Arrays.copyOfRange(bytes, text.start(), text.end());
   }
 
   public String text(int field) {
-    return new String(bytes(field), StandardCharsets.UTF_8);
+    Field text = last(field << 3 | 2);
+    return new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8);
   }
 
   public ProtobufMessage message(int field) {
-    return parse(bytes(field));
+    Field text = last(field << 3 | 2);
+    return new ProtobufMessage(bytes, text.start(), text.end());
   }
 
   /** Returns a repeated field. Map entries are messages with the key in field 1, the value in 2. */
   public List<ProtobufMessage> messages(int field) {
-    return texts.getOrDefault(field, List.of()).stream().map(ProtobufMessage::parse).toList();
+    List<ProtobufMessage> messages = new ArrayList<>();
+    for (Field text : fields) {
+      if (text.tag() == (field << 3 | 2)) {
+        messages.add(new ProtobufMessage(bytes, text.start(), text.end()));
+      }
+    }
+    return messages;
+  }
+
+  private Field last(int tag) {
+    for (int i = fields.size() - 1; i >= 0; i--) {
+      if (fields.get(i).tag() == tag) {
+        return fields.get(i);
+      }
+    }
+    return MISSING;
   }
 
   /**

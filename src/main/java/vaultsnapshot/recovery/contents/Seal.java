@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.contents;
 import java.nio.ByteBuffer;
 
 /**
- * The seal of a cluster, which encrypts the cluster's own keys.
+ * The seal of a cluster, which encrypts the cluster's own keys. {@link SealServices} says how to
+ * add one.
  *
  * @param type such as {@code shamir} or {@code awskms}
  * @param keyId the key outside the cluster, such as the ARN of a KMS key; empty if there is none
@@ -19,6 +20,16 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
   /** Returns whether people unseal the cluster with their keys. */
   public boolean isShamir() {
     return type.equals("shamir");
+  }
+
+  /** Returns whether the key is in the server's configuration. */
+  boolean isStatic() {
+    return type.equals("static");
+  }
+
+  /** Returns whether people enter the key that opens a snapshot. Otherwise a service has it. */
+  public boolean hasEnteredKeys() {
+    return isShamir() || isStatic();
   }
 
   /** Returns whether a cluster with this seal can restore data of the seal {@code other}. */

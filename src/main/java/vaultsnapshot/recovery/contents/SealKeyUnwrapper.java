@@ -17,4 +17,11 @@ public interface SealKeyUnwrapper {
   static SealKeyUnwrapper of(byte[] key) {
     return (keyId, wrappedKey) -> key.clone();
   }
+
+  /** Stands for a seal whose key can't be had. */
+  static SealKeyUnwrapper unavailable() {
+    return (keyId, wrappedKey) -> {
+      throw new UnavailableKeyException("The key of the snapshot's seal isn't available.");
+    };
+  }
 }

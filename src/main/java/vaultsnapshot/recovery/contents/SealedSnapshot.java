@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.contents;
 
+import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -28,6 +30,20 @@ public final class SealedSnapshot {
   private static final Pattern CORE_ENTRIES =
       Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt");
 
+  /** These folders can have millions of entries, but none of those above. */
+  private static final Pattern LARGE_FOLDERS =
+      Pattern.compile(
+          "(namespaces/[^/]+/)?(auth|logical|core/login|sys/expire|sys/token/(id|accessor|parent))/");
+
+  /** The limit for all entries in {@link #entries} together. Real clusters have a few MB. */
+  private static final int MAX_CORE_MIB = 256;
+
+  /** About so much memory is needed for each entry, besides its bytes. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  private record SealConfig(
+      String type, @SerializedName("secret_threshold") Optional<Integer> threshold) {}
+
   private final Archive archive;
   private final Instant takenAt;
   private final SortedMap<String, byte[]> entries = new TreeMap<>();
@@ -38,9 +54,19 @@ public final class SealedSnapshot {
     this.archive = archive;
     try (EntryReader reader = new EntryReader(archive.open())) {
       takenAt = reader.archive().time();
+      long bytes = 0;
       while (reader.next("")) {
         String key = reader.key();
-        if (CORE_ENTRIES.matcher(key).matches()) {
+        Matcher large = LARGE_FOLDERS.matcher(key);
+        if (large.lookingAt()) {
+          reader.skipMostOf(large.group());
+        } else if (CORE_ENTRIES.matcher(key).matches()) {
+          bytes += reader.entry().length + OVERHEAD_BYTES;
+          if (bytes > MAX_CORE_MIB << 20) {
+            throw new ExplainedException(
+                "The snapshot can't be read, because its entries in core/ have more than %d MiB."
+                    .formatted(MAX_CORE_MIB));
+          }
           entries.put(key, reader.value());
         }
       }
@@ -53,7 +79,7 @@ public final class SealedSnapshot {
   /** The archive. It is read several times. */
   @FunctionalInterface
   public interface Archive {
-    /** Opens the archive at its beginning. The caller closes the stream. */
+    /** Opens the archive at its beginning, for an {@link EntryReader}, which closes it. */
     InputStream open() throws IOException;
   }
 
@@ -68,7 +94,7 @@ public final class SealedSnapshot {
 
   /** Returns the seal's type, such as {@code shamir} or {@code awskms}. */
   public String sealType() throws IOException {
-    return sealConfig("type");
+    return sealConfig().type();
   }
 
   /** Returns the seal whose key {@link #unseal} needs. */
@@ -92,7 +118,10 @@ public final class SealedSnapshot {
 
   /** Returns the number of unseal keys that {@link #unseal} needs. */
   public int requiredUnsealKeys() throws IOException {
-    return Integer.parseInt(sealConfig("secret_threshold"));
+    return sealConfig()
+        .threshold()
+        .filter(keys -> keys >= 1 && keys <= 255)
+        .orElseThrow(() -> StoredJson.unknownForm(SEAL_CONFIG));
   }
 
   /**
@@ -136,8 +165,7 @@ public final class SealedSnapshot {
     // The root keys are a JSON array with one base64 string.
     byte[] rootKeys =
         entries.containsKey(ROOT_KEY) ? content : jsonArray(Base64.getEncoder().encode(key));
-    byte[] rootKey =
-        Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
+    byte[] rootKey = firstKey(rootKeys);
     try {
       Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
       return new OpenSnapshot(
@@ -182,6 +210,15 @@ public final class SealedSnapshot {
     }
   }
 
+  /** Uses no parser, whose texts couldn't be erased. */
+  private static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
+    try {
+      return Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
+    } catch (IllegalArgumentException otherForm) {
+      throw StoredJson.unknownForm(ROOT_KEY);
+    }
+  }
+
   private static byte[] jsonArray(byte[] text) {
     return ByteBuffer.allocate(text.length + 4)
         .put(new byte[] {'[', '"'})
@@ -190,8 +227,8 @@ public final class SealedSnapshot {
         .array();
   }
 
-  private String sealConfig(String name) throws IOException {
-    return Keyring.parse(SEAL_CONFIG, entry(SEAL_CONFIG)).get(name).getAsString();
+  private SealConfig sealConfig() throws IOException {
+    return StoredJson.read(SEAL_CONFIG, entry(SEAL_CONFIG), SealConfig.class);
   }
 
   private byte[] entry(String key) throws IOException {

@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.contents;
 
+import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -20,13 +20,14 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
 
   private static final String VERSIONS = "core/versions/";
 
+  private record Installed(@SerializedName("TimestampInstalled") Instant time) {}
+
   /** Reads the version that was installed last. */
   public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
     Instant newest = Instant.MIN;
     Optional<Version> number = Optional.empty();
     for (String key : snapshot.keys(VERSIONS)) {
-      String time = snapshot.json(key).orElseThrow().get("TimestampInstalled").getAsString();
-      Instant installed = OffsetDateTime.parse(time).toInstant();
+      Instant installed = snapshot.read(key, Installed.class).orElseThrow().time();
       if (installed.isAfter(newest)) {
         newest = installed;
         number = Optional.of(Version.parse(key.substring(VERSIONS.length())));

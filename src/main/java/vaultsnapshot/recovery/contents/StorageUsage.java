@@ -5,18 +5,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Counts what fills a snapshot, and so the cluster's storage. */
 public final class StorageUsage {
-  private static final Pattern NAMESPACE = Pattern.compile("(namespaces/[^/]+/)(.*)");
-  private static final Pattern MOUNT = Pattern.compile("(logical|auth)/([^/]+)/.*");
-  private static final Pattern LEASE = Pattern.compile("sys/expire/id/(.+/)[^/]+");
+  private static final String NAMESPACES = "namespaces/";
+  private static final String LEASES = "sys/expire/id/";
 
-  private final Map<String, Size> parts = new HashMap<>();
-  private final Map<String, Size> folders = new HashMap<>();
-  private final Map<String, Size> leases = new HashMap<>();
+  private final Map<String, Sum> parts = new HashMap<>();
+  private final Map<String, Sum> folders = new HashMap<>();
+  private final Map<String, Sum> leases = new HashMap<>();
+
+  /** The folder of the last engine or login method, because its entries follow each other. */
+  private String mountFolder = "";
+
+  private Sum mount = new Sum();
 
   /** The names of namespaces, engines and login methods by their folders and UUIDs. */
   private final Map<String, String> names = new HashMap<>();
@@ -28,6 +30,16 @@ public final class StorageUsage {
    * @param bytes their size in the cluster's storage
    */
   public record Size(String name, long entries, long bytes) {}
+
+  private static final class Sum {
+    private long entries;
+    private long bytes;
+
+    void add(long entryBytes) {
+      entries++;
+      bytes += entryBytes;
+    }
+  }
 
   private StorageUsage() {}
 
@@ -57,30 +69,39 @@ public final class StorageUsage {
   private StorageUsage count(SealedSnapshot.Archive archive, KvFolders kv) throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
       while (reader.next("")) {
-        add(reader);
-        kv.folderOf(reader).ifPresent(folder -> add(folders, folder, reader.entry().length));
+        String key = reader.key();
+        int bytes = reader.entry().length;
+        add(key, bytes);
+        kv.folderOf(mountFolder, key, reader).ifPresent(folder -> sum(folders, folder).add(bytes));
       }
     }
     return this;
   }
 
-  private void add(EntryReader entry) {
-    long bytes = entry.entry().length;
-    Matcher inNamespace = NAMESPACE.matcher(entry.key());
-    String namespace =
-        inNamespace.matches() ? names.getOrDefault(inNamespace.group(1), inNamespace.group(1)) : "";
-    String key = inNamespace.matches() ? inNamespace.group(2) : entry.key();
-    Matcher mount = MOUNT.matcher(key);
-    Matcher lease = LEASE.matcher(key);
-    if (mount.matches()) {
-      String uuid = mount.group(2);
-      String unknown = mount.group(1).equals("auth") ? "login method " : "engine ";
-      add(parts, names.getOrDefault(uuid, namespace + unknown + uuid), bytes);
-    } else if (lease.matches()) {
-      add(parts, namespace + "leases", bytes);
-      add(leases, namespace + lease.group(1), bytes);
+  /** Uses no patterns, which would take most of the time. */
+  private void add(String key, long bytes) {
+    if (!mountFolder.isEmpty() && key.startsWith(mountFolder)) {
+      mount.add(bytes);
+      return;
+    }
+    mountFolder = "";
+    int root = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
+    String namespace = names.getOrDefault(key.substring(0, root), key.substring(0, root));
+    boolean isLogin = key.startsWith("auth/", root);
+    int start = key.indexOf('/', root) + 1;
+    int end = key.indexOf('/', start);
+    int leaseEnd = key.lastIndexOf('/') + 1;
+    if ((isLogin || key.startsWith("logical/", root)) && end > start) {
+      String uuid = key.substring(start, end);
+      String unknown = isLogin ? "login method " : "engine ";
+      mountFolder = key.substring(0, end + 1);
+      mount = sum(parts, names.getOrDefault(uuid, namespace + unknown + uuid));
+      mount.add(bytes);
+    } else if (key.startsWith(LEASES, root) && leaseEnd > root + LEASES.length()) {
+      sum(parts, namespace + "leases").add(bytes);
+      sum(leases, namespace + key.substring(root + LEASES.length(), leaseEnd)).add(bytes);
     } else {
-      add(parts, namespace + describe(key), bytes);
+      sum(parts, namespace + describe(key.substring(root))).add(bytes);
     }
   }
 
@@ -91,11 +112,8 @@ public final class StorageUsage {
     return key.startsWith("sys/policy/") ? "policies" : "settings of the cluster";
   }
 
-  private static void add(Map<String, Size> sizes, String name, long bytes) {
-    sizes.merge(
-        name,
-        new Size(name, 1, bytes),
-        (old, more) -> new Size(name, old.entries() + 1, old.bytes() + more.bytes()));
+  private static Sum sum(Map<String, Sum> sums, String name) {
+    return sums.computeIfAbsent(name, _ -> new Sum());
   }
 
   /** Returns the sizes of engines, login methods, leases and tokens, the largest first. */
@@ -113,8 +131,9 @@ public final class StorageUsage {
     return sorted(leases);
   }
 
-  private static List<Size> sorted(Map<String, Size> sizes) {
-    return sizes.values().stream()
+  private static List<Size> sorted(Map<String, Sum> sums) {
+    return sums.entrySet().stream()
+        .map(sum -> new Size(sum.getKey(), sum.getValue().entries, sum.getValue().bytes))
         .sorted(Comparator.comparingLong(Size::bytes).reversed().thenComparing(Size::name))
         .toList();
   }

@@ -58,10 +58,10 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   /**
    * Gives a key's type the number that it has in the other product.
    *
-   * @return false if that product doesn't have the type
+   * @return false if that product doesn't have the type, or if the key names none
    */
   public static boolean convert(JsonObject policy, boolean toOpenBao) {
-    int type = policy.get("type").getAsInt();
+    long type = Json.wholeNumber(policy, "type").orElse(Long.MAX_VALUE);
     if (type == (toOpenBao ? VAULTS_HMAC : OPENBAOS_HMAC)) {
       policy.addProperty("type", toOpenBao ? OPENBAOS_HMAC : VAULTS_HMAC);
       return true;

@@ -4,6 +4,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The seal's key is disabled, deleted, denied or out of reach. The snapshot may be intact. */
 public final class UnavailableKeyException extends ExplainedException {
+  UnavailableKeyException(String message) {
+    super(message);
+  }
+
   UnavailableKeyException(String message, Throwable cause) {
     super(message, cause);
   }

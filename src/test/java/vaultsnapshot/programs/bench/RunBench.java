@@ -1,242 +1,59 @@
 package vaultsnapshot.programs.bench;
 
-import static vaultsnapshot.support.fakes.LoopbackServer.text;
-
-import com.google.gson.Gson;
-import com.google.gson.JsonObject;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import mockwebserver3.MockResponse;
-import mockwebserver3.MockResponseBody;
-import mockwebserver3.RecordedRequest;
-import okio.Buffer;
-import okio.BufferedSink;
-import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
-import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
-import vaultsnapshot.core.s3.FakeBucket;
-import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.support.fakes.SharedCertificates;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
-import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.support.servers.LocalCa;
-import vaultsnapshot.support.servers.WorkFolder;
-import vaultsnapshot.support.servers.function.FunctionOptions;
-import vaultsnapshot.support.servers.function.FunctionProcess;
+import java.util.stream.Stream;
 
-/** Compares the packaged function with curl and the AWS CLI. Start it with {@code bench/run}. */
+/** Prints the table of docs/dev/performance.md. Start it with {@code bench/run}. */
 public final class RunBench {
-  private static final int ROUNDS = 5;
-  private static final long SNAPSHOT_BYTES = 1_000_000_000;
-  private static final int VALUE_BYTES = 1_000;
-  private static final long RAFT_INDEX = 135;
-
-  private static final String CURL =
-      "curl -sSf --cacert $AWS_CA_BUNDLE -H X-Vault-Token:%s $VAULT_ADDR%s"
-          .formatted(FakeVault.TOKEN, FakeVault.SNAPSHOT);
-
   private RunBench() {}
 
-  @FunctionalInterface
-  private interface Run {
-    Cost measure() throws IOException, InterruptedException;
-  }
-
-  /** A row of the table; {@code costs} gets one element per round. */
-  private record Candidate(String name, boolean uploads, Run run, List<Cost> costs) {
-    Candidate(String name, boolean uploads, Run run) {
-      this(name, uploads, run, new ArrayList<>());
-    }
-
-    double median(ToDoubleFunction<Cost> figure) {
-      return costs.stream().mapToDouble(figure).sorted().toArray()[costs.size() / 2];
-    }
-  }
-
   /**
-   * Measures all candidates and prints the table.
+   * Measures everything at a tenth of the size, which also warms up the servers, and at the size.
    *
-   * @param arguments the folder of another version's extracted function.zip, or nothing
+   * @param arguments the size in MB; then the folder of another version's extracted function.zip,
+   *     or nothing
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    LocalCa ca = SharedCertificates.CA;
-    JsonObject secret = new JsonObject();
-    secret.addProperty("role_id", "bench");
-    secret.addProperty("secret_id", "bench");
-    secret.addProperty("ca_cert", ca.pem());
-    try (WorkFolder folder = WorkFolder.temporary("bench");
-        FakeBucket s3 = new FakeBucket();
-        FakeVault vault = FakeVault.startLeader()) {
-      s3.answering(
-              "POST  \\[]", text(200, new Gson().toJson(Map.of("SecretString", secret.toString()))))
-          .answering(
-              FakeBucket.UPLOAD_PART, text(200, "").newBuilder().addHeader("ETag", "1").build())
-          .answering(FakeBucket.COMPLETE_UPLOAD, text(200, "<CompleteMultipartUploadResult/>"));
-      Path snapshot = folder.resolve("snapshot");
-      writeSnapshot(snapshot);
-      serve(snapshot, vault);
-      Map<String, String> environment =
-          Map.ofEntries(
-              Map.entry("VAULT_ADDR", vault.address().toString()),
-              Map.entry("CREDENTIALS_SECRET", "bench"),
-              Map.entry("SNAPSHOT_BUCKET", "bench"),
-              Map.entry("CLUSTER_NAME", "bench"),
-              Map.entry("AWS_ENDPOINT_URL", s3.address().toString()),
-              Map.entry("AWS_CA_BUNDLE", ca.writePem(folder.resolve("ca.pem")).toString()),
-              Map.entry("AWS_ACCESS_KEY_ID", "bench"),
-              Map.entry("AWS_SECRET_ACCESS_KEY", "bench"),
-              Map.entry("AWS_DEFAULT_REGION", "eu-central-1"),
-              Map.entry(
-                  "JAVA_TOOL_OPTIONS",
-                  "-Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
-                      .formatted(
-                          ca.writeTrustStore(folder.resolve("ca.p12")),
-                          LocalCa.TRUST_STORE_PASSWORD)));
+    int megabytes = Integer.parseInt(arguments[0]);
+    List<Path> others = Stream.of(arguments).skip(1).map(Path::of).toList();
+    List<String> rows = new ArrayList<>();
+    addRows(
+        BackupBench.measure(megabytes / 10, others), BackupBench.measure(megabytes, others), rows);
+    addRows(ReadBench.measure(megabytes / 10), ReadBench.measure(megabytes), rows);
+    System.out.println(
+        """
 
-      String aws =
-          InstalledTools.localstackPython()
-              + " -m awscli s3 cp --only-show-errors - s3://bench/curl";
-      Candidate baseline =
-          new Candidate(
-              "`curl | aws s3 cp -`", true, () -> Cost.ofCommand(CURL + " | " + aws, environment));
-      List<Candidate> candidates = new ArrayList<>();
-      Path thisVersion = InstalledTools.projectFolder().resolve("target/function");
-      candidates.add(new Candidate("this version", true, () -> invoke(thisVersion, environment)));
-      Map<String, String> throughTmp = new HashMap<>(environment);
-      throughTmp.put("STAGING", "tmp");
-      candidates.add(
-          new Candidate(
-              "this version, `Staging: tmp`", true, () -> invoke(thisVersion, throughTmp)));
-      for (String otherVersion : arguments) {
-        candidates.add(
-            new Candidate("other version", true, () -> invoke(Path.of(otherVersion), environment)));
-      }
-      candidates.add(baseline);
-      candidates.add(
-          new Candidate(
-              "`curl -o /dev/null`",
-              false,
-              () -> Cost.ofCommand(CURL + " -o /dev/null", environment)));
+        | | wall time | CPU time | peak memory | time at ten times the size | memory at ten times the size |
+        |---|---:|---:|---:|---:|---:|\
+        """);
+    rows.forEach(System.out::println);
+  }
 
-      measure(candidates, s3, snapshot);
-      print(candidates, baseline);
+  /** The first candidate is the one that the others are compared with. */
+  private static void addRows(List<Candidate> small, List<Candidate> large, List<String> rows) {
+    for (int i = 0; i < large.size(); i++) {
+      Candidate row = large.get(i);
+      rows.add(
+          String.format(
+              Locale.ROOT,
+              "| %s | %.1f s (%.2f) | %.1f s (%.2f) | %.0f MiB | %.1f times | %.2f times |",
+              row.name().replace("|", "\\|"),
+              row.median(Cost::wallSeconds),
+              ratio(row, large.getFirst(), Cost::wallSeconds),
+              row.median(Cost::cpuSeconds),
+              ratio(row, large.getFirst(), Cost::cpuSeconds),
+              row.median(Cost::peakMib),
+              ratio(row, small.get(i), Cost::wallSeconds),
+              ratio(row, small.get(i), Cost::peakMib)));
     }
   }
 
-  private static void writeSnapshot(Path file) throws IOException {
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
-      SyntheticSnapshot.write(out, SNAPSHOT_BYTES, VALUE_BYTES, RAFT_INDEX);
-    }
-  }
-
-  private static void serve(Path snapshot, FakeVault vault) {
-    vault.login("approle/login", login -> true, "");
-    vault.answer(
-        FakeVault.SNAPSHOT,
-        new MockResponse.Builder()
-            .setHeader("Content-Type", "application/gzip")
-            .body(
-                new MockResponseBody() {
-                  @Override
-                  public long getContentLength() {
-                    return snapshot.toFile().length();
-                  }
-
-                  @Override
-                  public void writeTo(BufferedSink sink) throws IOException {
-                    Files.copy(snapshot, sink.outputStream());
-                  }
-                })
-            .build());
-  }
-
-  /** Checks that the parts of the last upload are the snapshot, and forgets them. */
-  private static void checkUpload(FakeBucket s3, Path snapshot) throws IOException {
-    List<RecordedRequest> parts = new ArrayList<>(s3.received(FakeBucket.UPLOAD_PART));
-    parts.sort(
-        Comparator.comparingInt(
-            part -> Integer.parseInt(part.getUrl().queryParameter("partNumber"))));
-    try (InputStream expected = Files.newInputStream(snapshot)) {
-      for (RecordedRequest part : parts) {
-        byte[] content = content(part);
-        if (!Arrays.equals(content, expected.readNBytes(content.length))) {
-          throw new IOException("The stored snapshot differs from Vault's.");
-        }
-      }
-      if (expected.read() >= 0) {
-        throw new IOException("The stored snapshot is too short.");
-      }
-    }
-    s3.forgetRequests();
-  }
-
-  /** The AWS CLI uploads in S3's aws-chunked encoding, which looks like HTTP's chunks. */
-  private static byte[] content(RecordedRequest part) throws IOException {
-    InputStream body = new Buffer().write(part.getBody()).inputStream();
-    return part.getHeaders().get("X-Amz-Decoded-Content-Length") == null
-        ? body.readAllBytes()
-        : new ChunkedInputStream(new SessionInputBufferImpl(1 << 16), body).readAllBytes();
-  }
-
-  private static void measure(List<Candidate> candidates, FakeBucket s3, Path snapshot)
-      throws IOException, InterruptedException {
-    // Round 0 warms up the servers and isn't counted.
-    for (int round = 0; round <= ROUNDS; round++) {
-      for (Candidate candidate : candidates) {
-        Cost cost = candidate.run().measure();
-        System.out.printf(
-            "round %d of %d: %s: %.1f s, CPU %.1f s%n",
-            round, ROUNDS, candidate.name(), cost.wallSeconds(), cost.cpuSeconds());
-        if (candidate.uploads()) {
-          checkUpload(s3, snapshot);
-        }
-        if (round > 0) {
-          candidate.costs().add(cost);
-        }
-      }
-    }
-  }
-
-  /** Takes one backup in a new process with Lambda's JVM flags. */
-  private static Cost invoke(Path extractedPackage, Map<String, String> environment) {
-    FunctionOptions options =
-        FunctionOptions.of(extractedPackage, FunctionOptions.SNAPSHOT_HANDLER, environment);
-    long started = System.nanoTime();
-    try (FunctionProcess function = FunctionProcess.start(options)) {
-      function.invoke("{}", Duration.ofMinutes(15)).successBody();
-      return new Cost(
-          (System.nanoTime() - started) / 1e9,
-          function.cpuTime().toMillis() / 1e3,
-          function.peakMemoryBytes() / 1048576.0);
-    }
-  }
-
-  private static void print(List<Candidate> candidates, Candidate baseline) {
-    System.out.println("\n| | wall time | CPU time | peak memory |\n|---|---:|---:|---:|");
-    for (Candidate candidate : candidates) {
-      System.out.printf(
-          "| %s | %s | %s | %s |%n",
-          candidate.name().replace("|", "\\|"),
-          cell("%.1f s (%.2f)", candidate, baseline, Cost::wallSeconds),
-          cell("%.1f s (%.2f)", candidate, baseline, Cost::cpuSeconds),
-          cell("%.0f MiB (%.2f)", candidate, baseline, Cost::peakMib));
-    }
-  }
-
-  private static String cell(
-      String format, Candidate candidate, Candidate baseline, ToDoubleFunction<Cost> figure) {
-    double median = candidate.median(figure);
-    return format.formatted(median, median / baseline.median(figure));
+  private static double ratio(Candidate one, Candidate other, ToDoubleFunction<Cost> figure) {
+    return one.median(figure) / other.median(figure);
   }
 }

@@ -51,7 +51,8 @@ final class SealedSnapshotTest {
         sealed(
             ChangedSnapshotTest.change(
                 entries -> entries.put("core/seal-config", disguised), true));
-    assertThat(forged.seal().type()).isEqualTo(forged.sealType()).isEqualTo("awskms");
+    assertThatThrownBy(forged::seal).hasMessageContaining("core/seal-config is stored in a form");
+    assertThatThrownBy(forged::sealType).isInstanceOf(ExplainedException.class);
   }
 
   @Test

@@ -1,0 +1,62 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * The first bytes of the Protobuf message {@code StorageEntry{1: key, 2: value}}. A field is
+ * shorter if the entry is cut off or damaged. One object serves all entries of an archive, because
+ * there can be millions.
+ */
+final class EntryStart {
+  private final byte[] bytes;
+  private int limit;
+  private int position;
+  private int keyStart;
+  private int keyEnd;
+
+  /** Receives each entry, with its place in {@code state.bin} and its size. */
+  @FunctionalInterface
+  interface Receiver {
+    void accept(EntryStart entry, long offset, long sizeBytes) throws IOException;
+  }
+
+  EntryStart(int maxBytes) {
+    bytes = new byte[maxBytes];
+  }
+
+  /** Reads the beginning of the next entry, and returns the number of bytes. */
+  int read(MemberContent state, long sizeBytes) throws IOException {
+    limit = (int) Math.min(sizeBytes, bytes.length);
+    state.read(bytes, limit);
+    keyEnd = fieldEnd(0);
+    keyStart = position;
+    return limit;
+  }
+
+  byte[] key() {
+    return Arrays.copyOfRange(bytes, keyStart, keyEnd);
+  }
+
+  byte[] value() {
+    int end = fieldEnd(keyEnd);
+    return Arrays.copyOfRange(bytes, position, end);
+  }
+
+  boolean isShortLived() {
+    return LastingData.isShortLived(bytes, keyStart, keyEnd);
+  }
+
+  /** Moves to the content of the field at {@code start}, and returns where it ends. */
+  private int fieldEnd(int start) {
+    // The first byte has the field's number and type.
+    position = Math.min(start + 1, limit);
+    long length = 0;
+    byte next = -1;
+    for (int shift = 0; next < 0 && position < limit; shift += 7) {
+      next = bytes[position++];
+      length |= (long) (next & 0x7f) << shift;
+    }
+    return position + Math.clamp(length, 0, limit - position);
+  }
+}

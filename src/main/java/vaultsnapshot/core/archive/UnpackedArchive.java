@@ -1,0 +1,157 @@
+package vaultsnapshot.core.archive;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.core.stream.StagedFile;
+
+/**
+ * A verified snapshot whose {@code state.bin} is in a temporary file. The archive is read once.
+ * Later passes neither decompress nor hash it, and they jump to the keys that they want.
+ */
+public final class UnpackedArchive {
+  /** The index has one key for so many bytes. */
+  private static final int INDEX_STEP_BYTES = 256 << 10;
+
+  private final StagedFile state;
+  private final NavigableMap<byte[], Long> index = new TreeMap<>(Arrays::compareUnsigned);
+  private final String metaJson;
+  private final Instant time;
+  private final long sizeBytes;
+  private final byte[] sums;
+  private final byte[] sealedSums;
+  private long nextIndexed;
+
+  /**
+   * Reads and verifies an archive to its end. Doesn't close the stream.
+   *
+   * @param state an empty file, which the caller closes after the last pass
+   * @throws DamagedArchiveException if the archive is damaged
+   */
+  public UnpackedArchive(InputStream archive, StagedFile state) throws IOException {
+    this.state = state;
+    CompressedBytes compressed = new CompressedBytes(archive);
+    try (ArchiveReader reader = new ArchiveReader(compressed)) {
+      sizeBytes = reader.meta().stateSizeBytes();
+      state.requireSpace(sizeBytes);
+      reader.copyStateTo(state);
+      ArchiveVerifier.verify(compressed, reader, ArchiveVerifier.SHOWN_BYTES, this::addToIndex);
+      metaJson = reader.metaJson();
+      time = reader.time();
+      sums = reader.readSums();
+      sealedSums = reader.readSealedSums();
+    }
+  }
+
+  private void addToIndex(EntryStart entry, long offset, long entryBytes) throws IOException {
+    EntryLimit.require(entryBytes);
+    // A key that was cut off would stand too early, and make readers jump too far.
+    if (offset >= nextIndexed && entry.value().length > 0) {
+      index.putIfAbsent(entry.key(), offset);
+      nextIndexed = offset + INDEX_STEP_BYTES;
+    }
+  }
+
+  /** Returns the size of all entries. */
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /**
+   * Begins a pass. Several can run at the same time.
+   *
+   * @param onPosition receives how many bytes lie behind it
+   */
+  public Pass open(LongConsumer onPosition, Runnable onClose) {
+    return new Pass(onPosition, onClose);
+  }
+
+  /** It is a stream only to stand in the place of an archive. Read it as {@link ArchiveContent}. */
+  public final class Pass extends BulkReadInputStream implements ArchiveContent {
+    private final LongConsumer onPosition;
+    private final Runnable onClose;
+    private InputStream in = from(0);
+    private long position;
+    private long nextReport;
+
+    private Pass(LongConsumer onPosition, Runnable onClose) {
+      this.onPosition = onPosition;
+      this.onClose = onClose;
+      onPosition.accept(0);
+    }
+
+    private InputStream from(long offset) {
+      return new BufferedInputStream(state.openAt(offset), 64 << 10);
+    }
+
+    @Override
+    public Optional<byte[]> readEntry() throws IOException {
+      if (position == sizeBytes) {
+        return Optional.empty();
+      }
+      // The lengths were verified, and nobody else can write to the file.
+      int length = 0;
+      for (int shift = 0, next = 0x80; next >= 0x80; shift += 7, position++) {
+        next = in.read();
+        length |= (int) ((next & 0x7fL) << shift);
+      }
+      byte[] entry = new byte[length];
+      if (in.readNBytes(entry, 0, length) < length) {
+        throw new IOException("The temporary copy of the snapshot is incomplete");
+      }
+      position += length;
+      if (position >= nextReport) {
+        onPosition.accept(position);
+        nextReport = position + INDEX_STEP_BYTES;
+      }
+      return Optional.of(entry);
+    }
+
+    @Override
+    public void skipTowards(byte[] key) {
+      Map.Entry<byte[], Long> before = index.lowerEntry(key);
+      if (before != null && before.getValue() > position) {
+        position = before.getValue();
+        in = from(position);
+      }
+    }
+
+    @Override
+    public String metaJson() {
+      return metaJson;
+    }
+
+    @Override
+    public Instant time() {
+      return time;
+    }
+
+    @Override
+    public byte[] readSums() {
+      return sums.clone();
+    }
+
+    @Override
+    public byte[] readSealedSums() {
+      return sealedSums.clone();
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) {
+      throw new UnsupportedOperationException("An unpacked archive has only entries");
+    }
+
+    @Override
+    public void close() {
+      onClose.run();
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package vaultsnapshot.programs.bench;
+
+import static vaultsnapshot.support.fakes.LoopbackServer.text;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockResponseBody;
+import mockwebserver3.RecordedRequest;
+import okio.Buffer;
+import okio.BufferedSink;
+import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
+import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.SharedCertificates;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.servers.WorkFolder;
+import vaultsnapshot.support.servers.function.FunctionOptions;
+import vaultsnapshot.support.servers.function.FunctionProcess;
+
+/** Compares the packaged function with curl and the AWS CLI. */
+final class BackupBench {
+  private static final int VALUE_BYTES = 1_000;
+  private static final long RAFT_INDEX = 135;
+
+  private static final String CURL =
+      "curl -sSf --cacert $AWS_CA_BUNDLE -H X-Vault-Token:%s $VAULT_ADDR%s"
+          .formatted(FakeVault.TOKEN, FakeVault.SNAPSHOT);
+
+  private BackupBench() {}
+
+  /**
+   * Returns the measured candidates. The first is the one to compare with.
+   *
+   * @param otherVersions folders with the extracted function.zip of other versions
+   */
+  static List<Candidate> measure(int megabytes, List<Path> otherVersions)
+      throws IOException, InterruptedException {
+    LocalCa ca = SharedCertificates.CA;
+    JsonObject secret = new JsonObject();
+    secret.addProperty("role_id", "bench");
+    secret.addProperty("secret_id", "bench");
+    secret.addProperty("ca_cert", ca.pem());
+    try (WorkFolder folder = WorkFolder.temporary("bench");
+        FakeBucket s3 = new FakeBucket();
+        FakeVault vault = FakeVault.startLeader()) {
+      s3.answering(
+              "POST  \\[]", text(200, new Gson().toJson(Map.of("SecretString", secret.toString()))))
+          .answering(
+              FakeBucket.UPLOAD_PART, text(200, "").newBuilder().addHeader("ETag", "1").build())
+          .answering(FakeBucket.COMPLETE_UPLOAD, text(200, "<CompleteMultipartUploadResult/>"));
+      Path snapshot = folder.resolve("snapshot");
+      writeSnapshot(snapshot, megabytes * 1_000_000L);
+      serve(snapshot, vault);
+      Map<String, String> environment =
+          Map.ofEntries(
+              Map.entry("VAULT_ADDR", vault.address().toString()),
+              Map.entry("CREDENTIALS_SECRET", "bench"),
+              Map.entry("SNAPSHOT_BUCKET", "bench"),
+              Map.entry("CLUSTER_NAME", "bench"),
+              Map.entry("AWS_ENDPOINT_URL", s3.address().toString()),
+              Map.entry("AWS_CA_BUNDLE", ca.writePem(folder.resolve("ca.pem")).toString()),
+              Map.entry("AWS_ACCESS_KEY_ID", "bench"),
+              Map.entry("AWS_SECRET_ACCESS_KEY", "bench"),
+              Map.entry("AWS_DEFAULT_REGION", "eu-central-1"),
+              Map.entry(
+                  "JAVA_TOOL_OPTIONS",
+                  "-Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
+                      .formatted(
+                          ca.writeTrustStore(folder.resolve("ca.p12")),
+                          LocalCa.TRUST_STORE_PASSWORD)));
+
+      String aws =
+          InstalledTools.localstackPython()
+              + " -m awscli s3 cp --only-show-errors - s3://bench/curl";
+      Path thisVersion = InstalledTools.projectFolder().resolve("target/function");
+      Map<String, String> throughTmp = new HashMap<>(environment);
+      throughTmp.put("STAGING", "tmp");
+      Map<String, Candidate.Run> runs = new LinkedHashMap<>();
+      runs.put("`curl | aws s3 cp -`", () -> Cost.ofCommand(CURL + " | " + aws, environment));
+      runs.put("backup", () -> invoke(thisVersion, environment));
+      runs.put("backup with `Staging: tmp`", () -> invoke(thisVersion, throughTmp));
+      otherVersions.forEach(
+          other -> runs.put("backup with another version", () -> invoke(other, environment)));
+      List<Candidate> candidates = new ArrayList<>();
+      runs.forEach((name, run) ->
+          candidates.add(
+              new Candidate(
+                  name,
+                  () -> {
+                    Cost cost = run.measure();
+                    checkUpload(s3, snapshot);
+                    return cost;
+                  })));
+      return Candidate.measure(candidates);
+    }
+  }
+
+  private static void writeSnapshot(Path file, long sizeBytes) throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
+      SyntheticSnapshot.write(out, sizeBytes, VALUE_BYTES, RAFT_INDEX);
+    }
+  }
+
+  private static void serve(Path snapshot, FakeVault vault) {
+    vault.login("approle/login", login -> true, "");
+    vault.answer(
+        FakeVault.SNAPSHOT,
+        new MockResponse.Builder()
+            .setHeader("Content-Type", "application/gzip")
+            .body(
+                new MockResponseBody() {
+                  @Override
+                  public long getContentLength() {
+                    return snapshot.toFile().length();
+                  }
+
+                  @Override
+                  public void writeTo(BufferedSink sink) throws IOException {
+                    Files.copy(snapshot, sink.outputStream());
+                  }
+                })
+            .build());
+  }
+
+  /** Checks that the parts of the last upload are the snapshot, and forgets them. */
+  private static void checkUpload(FakeBucket s3, Path snapshot) throws IOException {
+    List<RecordedRequest> parts = new ArrayList<>(s3.received(FakeBucket.UPLOAD_PART));
+    parts.sort(
+        Comparator.comparingInt(
+            part -> Integer.parseInt(part.getUrl().queryParameter("partNumber"))));
+    try (InputStream expected = Files.newInputStream(snapshot)) {
+      for (RecordedRequest part : parts) {
+        byte[] content = content(part);
+        if (!Arrays.equals(content, expected.readNBytes(content.length))) {
+          throw new IOException("The stored snapshot differs from Vault's.");
+        }
+      }
+      if (expected.read() >= 0) {
+        throw new IOException("The stored snapshot is too short.");
+      }
+    }
+    s3.forgetRequests();
+  }
+
+  /** The AWS CLI uploads in S3's aws-chunked encoding, which looks like HTTP's chunks. */
+  private static byte[] content(RecordedRequest part) throws IOException {
+    InputStream body = new Buffer().write(part.getBody()).inputStream();
+    return part.getHeaders().get("X-Amz-Decoded-Content-Length") == null
+        ? body.readAllBytes()
+        : new ChunkedInputStream(new SessionInputBufferImpl(1 << 16), body).readAllBytes();
+  }
+
+  /** Takes one backup in a new process with Lambda's JVM flags. */
+  private static Cost invoke(Path extractedPackage, Map<String, String> environment) {
+    FunctionOptions options =
+        FunctionOptions.of(extractedPackage, FunctionOptions.SNAPSHOT_HANDLER, environment);
+    long started = System.nanoTime();
+    try (FunctionProcess function = FunctionProcess.start(options)) {
+      function.invoke("{}", Duration.ofMinutes(15)).successBody();
+      return new Cost(
+          (System.nanoTime() - started) / 1e9,
+          function.cpuTime().toMillis() / 1e3,
+          function.peakMemoryBytes() / 1048576.0);
+    }
+  }
+}

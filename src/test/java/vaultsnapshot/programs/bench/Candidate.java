@@ -1,0 +1,40 @@
+package vaultsnapshot.programs.bench;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Something that is measured; {@code costs} gets one element per round. */
+record Candidate(String name, Run run, List<Cost> costs) {
+  static final int ROUNDS = 3;
+
+  /** Does the work once, and checks its result. */
+  @FunctionalInterface
+  interface Run {
+    Cost measure() throws IOException, InterruptedException;
+  }
+
+  Candidate(String name, Run run) {
+    this(name, run, new ArrayList<>());
+  }
+
+  /** Lets the candidates take turns, so that a disturbance hits all of them. */
+  static List<Candidate> measure(List<Candidate> candidates)
+      throws IOException, InterruptedException {
+    for (int round = 1; round <= ROUNDS; round++) {
+      for (Candidate candidate : candidates) {
+        Cost cost = candidate.run().measure();
+        candidate.costs().add(cost);
+        System.out.printf(
+            "round %d of %d: %s: %.1f s, CPU %.1f s%n",
+            round, ROUNDS, candidate.name(), cost.wallSeconds(), cost.cpuSeconds());
+      }
+    }
+    return candidates;
+  }
+
+  double median(ToDoubleFunction<Cost> figure) {
+    return costs.stream().mapToDouble(figure).sorted().toArray()[costs.size() / 2];
+  }
+}
