@@ -5,8 +5,15 @@ Description: Backs up a HashiCorp Vault or OpenBao cluster to S3, verifies every
 Metadata:
   cfn-lint:
     config:
-      # These report empty defaults of ARNs and lists. Conditions exclude them.
-      ignore_checks: [W1030, W1033]
+      ignore_checks:
+        - W1030 # Reports defaults that aren't ARNs. Conditions exclude them.
+        - W1033 # Reports empty lists. Conditions exclude them.
+        - WS1000 # Requires tracing. The receipt already contains the duration of each step.
+        - WS1004 # Requires a log group, but doesn't find the one in LoggingConfig.
+        - ES1007 # Requires EventInvokeConfig, but doesn't find the one in Globals.
+        - ES6000 # Requires a dead-letter queue for each queue. FailedEvents is one itself.
+        - ES7000 # Requires a dead-letter queue for alarm mails. It would have no reader.
+        - ES4000 # Requires a dead-letter queue for the schedule. TooOldAlarm reports missing runs.
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {default: Required}
