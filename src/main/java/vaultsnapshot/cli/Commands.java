@@ -41,8 +41,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "Environment variables:",
       "  S3:     SNAPSHOT_BUCKET, CLUSTER_NAME, AWS_REGION, AWS_PROFILE, S3_PATH_STYLE",
       "  Vault:  VAULT_ADDR, VAULT_TOKEN, VAULT_CACERT, VAULT_TLS_SERVER_NAME,",
-      "          VAULT_CLIENT_CERT, VAULT_CLIENT_KEY",
-      "          (or OpenBao's names, such as BAO_ADDR)",
+      "          VAULT_CLIENT_CERT, VAULT_CLIENT_KEY (or OpenBao's BAO_ADDR and so on)",
       "  Others: HTTPS_PROXY, NO_PROXY, TMPDIR, STAGING",
       "",
       "Exit codes: 0 success, 1 a snapshot is damaged or has no receipt, 2 wrong",
@@ -89,6 +88,7 @@ record Commands(CommandContext context) implements Callable<Integer> {
         .addSubcommand(new RaftCommand(context))
         .addSubcommand(new KvCommand(context))
         .addSubcommand(new RecoverCommand(context))
+        .addSubcommand(new DiffCommand(context))
         .addSubcommand(new UsageCommand(context))
         .addSubcommand("inspect", inspect)
         .addSubcommand(completion)
