@@ -102,7 +102,7 @@ final class Transfer {
     file.clear();
     Download download = startDownload();
     try (download) {
-      runStage("download", () -> file.append(read(download)), download.body()::abort);
+      runStage("download", () -> read(download).transferTo(file), download.body()::abort);
     }
     // Verifying during the download would slow it down and keep Vault busy for longer.
     VerifiedSnapshot snapshot =

@@ -2,6 +2,7 @@ package vaultsnapshot.core.stream;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 
 /** Reads single bytes with {@link #read(byte[], int, int)}, which subclasses implement. */
 public abstract class BulkReadInputStream extends InputStream {
@@ -13,4 +14,15 @@ public abstract class BulkReadInputStream extends InputStream {
 
   @Override
   public abstract int read(byte[] buffer, int offset, int length) throws IOException;
+
+  /** Copies in large steps, because each can be a system call for a file. */
+  @Override
+  public long transferTo(OutputStream out) throws IOException {
+    byte[] buffer = new byte[256 << 10];
+    long total = 0;
+    for (int count; (count = readNBytes(buffer, 0, buffer.length)) > 0; total += count) {
+      out.write(buffer, 0, count);
+    }
+    return total;
+  }
 }

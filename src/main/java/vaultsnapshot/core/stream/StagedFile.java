@@ -77,15 +77,6 @@ public final class StagedFile extends OutputStream {
     }
   }
 
-  /** Adds the rest of a stream in large writes, and returns the file's size. */
-  public long append(InputStream in) throws IOException {
-    byte[] buffer = new byte[256 << 10];
-    for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; ) {
-      write(buffer, 0, count);
-    }
-    return sizeBytes();
-  }
-
   /**
    * Checks that this many bytes can be added. Call it before you write a file of known size.
    *

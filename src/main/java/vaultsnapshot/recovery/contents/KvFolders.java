@@ -12,7 +12,7 @@ import vaultsnapshot.core.archive.Sha256;
 
 /**
  * Finds the folders to which the entries of KV engines belong. It needs the entries in their order,
- * and keeps a number for each version of one engine in memory.
+ * and keeps a number for each version in memory.
  */
 final class KvFolders {
   /** Deeper folders count to their parents. */
@@ -25,7 +25,7 @@ final class KvFolders {
   private final Map<String, String> folders = new HashMap<>();
 
   /** The folders of versions, by the first 64 bits of the hashes in their keys. */
-  private final Map<Long, String> versions = new HashMap<>();
+  private final FoldersByHash versions = new FoldersByHash();
 
   private final MessageDigest sha256 = Sha256.newDigest();
 
@@ -78,7 +78,7 @@ final class KvFolders {
       return folder(engine, key.substring(engine.names().length()));
     }
     if (key.startsWith(engine.data())) {
-      return hashIn(key, engine.data().length()).map(versions::remove);
+      return hashIn(key, engine.data().length()).flatMap(versions::get);
     }
     if (!key.startsWith(engine.names())) {
       return Optional.empty();

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.contents;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.ArrayList;
@@ -14,28 +13,32 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** Reads a protobuf message. Fields have numbers, and missing fields are 0 or empty. */
 public final class ProtobufMessage {
-  private static final Field MISSING = new Field(0, 0, 0, 0);
+  private static final Field MISSING = new Field(0, 0, 0, 0, 0);
 
   private final byte[] bytes;
-  private final List<Field> fields = new ArrayList<>();
+  private final List<Field> fields = new ArrayList<>(4);
+
+  /** How far the constructor has read. */
+  private int position;
 
   /** A number, or the place of a text. Texts aren't copied before they are needed. */
-  private record Field(int tag, long number, int start, int end) {}
+  private record Field(int tag, long number, int tagStart, int start, int end) {}
 
   private ProtobufMessage(byte[] bytes, int start, int end) {
     this.bytes = bytes;
-    ByteBuffer rest = ByteBuffer.wrap(bytes, start, end - start);
-    while (rest.hasRemaining()) {
-      int tag = (int) readNumber(rest);
-      long number = readNumber(rest);
-      int textStart = rest.position();
+    this.position = start;
+    while (position < end) {
+      int fieldStart = position;
+      int tag = (int) readNumber(end);
+      long number = readNumber(end);
+      int textStart = position;
       if ((tag & 7) == 2) {
-        if (number < 0 || number > rest.remaining()) {
+        if (number < 0 || number > end - position) {
           throw new BufferUnderflowException();
         }
-        rest.position(textStart + (int) number);
+        position += (int) number;
       }
-      fields.add(new Field(tag, number, textStart, rest.position()));
+      fields.add(new Field(tag, number, fieldStart, textStart, position));
     }
   }
 
@@ -108,19 +111,12 @@ public final class ProtobufMessage {
    */
   static byte[] replace(byte[] message, Map<Integer, byte[]> fields) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
-    ByteBuffer rest = ByteBuffer.wrap(message);
-    while (rest.hasRemaining()) {
-      int start = rest.position();
-      int tag = (int) readNumber(rest);
-      long number = readNumber(rest);
-      if ((tag & 7) == 2) {
-        rest.position(rest.position() + (int) number);
-      }
-      byte[] replacement = fields.get(tag >>> 3);
+    for (Field field : parse(message).fields) {
+      byte[] replacement = fields.get(field.tag() >>> 3);
       if (replacement == null) {
-        copy.write(message, start, rest.position() - start);
+        copy.write(message, field.tagStart(), field.end() - field.tagStart());
       } else {
-        writeBytes(copy, tag >>> 3, replacement);
+        writeBytes(copy, field.tag() >>> 3, replacement);
       }
     }
     return copy.toByteArray();
@@ -140,12 +136,15 @@ public final class ProtobufMessage {
     out.write((int) rest);
   }
 
-  private static long readNumber(ByteBuffer bytes) {
+  private long readNumber(int end) {
     long number = 0;
     int shift = 0;
     byte next;
     do {
-      next = bytes.get();
+      if (position == end) {
+        throw new BufferUnderflowException();
+      }
+      next = bytes[position++];
       number |= (next & 0x7fL) << shift;
       shift += 7;
     } while (next < 0);

@@ -12,15 +12,20 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.SchemePortResolver;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.io.HttpClientConnectionOperator;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
@@ -61,7 +66,7 @@ public final class HttpTransport implements Closeable {
     this.settings = settings;
     this.connectTimeout = timeout(settings.timeouts().connect());
     this.connections =
-        PoolingHttpClientConnectionManagerBuilder.create()
+        new BufferedConnections()
             .setDnsResolver(new RotatingResolver())
             .setTlsSocketStrategy(TlsSockets.of(settings))
             .setConnPoolPolicy(PoolReusePolicy.LIFO)
@@ -146,6 +151,19 @@ public final class HttpTransport implements Closeable {
 
   private static Timeout timeout(Duration duration) {
     return Timeout.ofMilliseconds(Math.max(1, duration.toMillis()));
+  }
+
+  /** Builds a pool whose connections use a {@link BufferedSocket}. */
+  private static final class BufferedConnections extends PoolingHttpClientConnectionManagerBuilder {
+    @Override
+    protected HttpClientConnectionOperator createConnectionOperator(
+        @Nullable SchemePortResolver ports, DnsResolver names, TlsSocketStrategy tls) {
+      return new DefaultHttpClientConnectionOperator(
+          _ -> new BufferedSocket(),
+          ports,
+          names,
+          scheme -> scheme.equalsIgnoreCase("https") ? tls : null);
+    }
   }
 
   /** Changes which of a name's IP addresses is tried first. */

@@ -1,0 +1,21 @@
+package vaultsnapshot.core.vault.http;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import org.jspecify.annotations.Nullable;
+
+/** Reads ahead, because Java's TLS makes two system calls for each record of at most 16 KB. */
+final class BufferedSocket extends Socket {
+  private @Nullable InputStream buffered;
+
+  @Override
+  public synchronized InputStream getInputStream() throws IOException {
+    InputStream plain = super.getInputStream();
+    if (buffered == null) {
+      buffered = new BufferedInputStream(plain, 128 << 10);
+    }
+    return buffered;
+  }
+}
