@@ -50,10 +50,6 @@
       <scope>provided</scope>
       <includes>
         <include>info.picocli:picocli:*</include>
-        <include>org.apache.commons:commons-compress:*</include>
-        <include>org.apache.commons:commons-lang3:*</include>
-        <include>commons-codec:commons-codec:*</include>
-        <include>commons-io:commons-io:*</include>
         <include>software.amazon.awssdk:kms:*</include>
         <include>software.amazon.awssdk:sts:*</include>
         <include>software.amazon.awssdk:sso:*</include>
@@ -67,6 +63,29 @@
           <exclude>META-INF/versions/*/module-info.class</exclude>
           <exclude>META-INF/MANIFEST.MF</exclude>
         </excludes>
+      </unpackOptions>
+    </dependencySet>
+    <!-- Only Snappy. Other parts of these libraries would add java.desktop to the archive's Java. -->
+    <dependencySet>
+      <outputDirectory>/</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>provided</scope>
+      <includes>
+        <include>org.apache.commons:commons-compress:*</include>
+        <include>commons-codec:commons-codec:*</include>
+        <include>commons-io:commons-io:*</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>META-INF/*.txt</include>
+          <include>org/apache/commons/codec/digest/PureJavaCrc32C.class</include>
+          <include>org/apache/commons/compress/compressors/*InputStream.class</include>
+          <include>org/apache/commons/compress/compressors/lz77support/**</include>
+          <include>org/apache/commons/compress/compressors/snappy/**</include>
+          <include>org/apache/commons/compress/utils/**</include>
+          <include>org/apache/commons/io/**</include>
+        </includes>
       </unpackOptions>
     </dependencySet>
   </dependencySets>

@@ -110,6 +110,15 @@ final class DiffIT {
     assertThat(lines(diff("14.snap", "newest"))).containsExactlyInAnyOrderElementsOf(secondHalf);
   }
 
+  /** The jar has only a part of the library that decompresses groups. */
+  @Test
+  void packagedCommandReadsGroups() {
+    Result result =
+        new CommandLineProcess(folder, Map.of()).answer(keys, "diff", "13.snap", "15.snap");
+
+    assertThat(lines(result)).as(result.err()).contains("~ identity/group/name/dev members -grace");
+  }
+
   @Test
   void runningClusterIsComparedAndNothingIsStored() {
     assertThat(lines(diff("13.snap"))).containsExactlyInAnyOrderElementsOf(allDamages());

@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorInputStream;
-import org.apache.commons.compress.compressors.snappy.FramedSnappyDialect;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.ProtobufMessage;
 
@@ -21,9 +20,6 @@ import vaultsnapshot.recovery.contents.ProtobufMessage;
  * change them.
  */
 final class IdentityRecords {
-  /** Go's encoder refers back this far, which is twice the library's default. */
-  private static final int SNAPPY_WINDOW = 64 << 10;
-
   private static final Pattern GENERATED_NAME = Pattern.compile("entity_[0-9a-f]{8}([.-].*)?");
 
   private IdentityRecords() {}
@@ -50,9 +46,7 @@ final class IdentityRecords {
       return content;
     }
     InputStream compressed = new ByteArrayInputStream(content, 1, content.length - 1);
-    try (InputStream in =
-        new FramedSnappyCompressorInputStream(
-            compressed, SNAPPY_WINDOW, FramedSnappyDialect.STANDARD)) {
+    try (InputStream in = new FramedSnappyCompressorInputStream(compressed)) {
       return in.readAllBytes();
     }
   }
