@@ -41,7 +41,7 @@ final class OlderSnapshotCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"snapshot", "awskms"})
+  @ValueSource(strings = {"snapshot", "vault-1.15.3", "awskms"})
   void changeIsNoticedAfterTheClusterGotOtherKeys(String name) throws IOException {
     assertOnlyTheOriginalOpens(name, withSealOf(name, "namespaces"));
     assertOnlyTheOriginalOpens(name, withSealOf(name, "static"));
