@@ -36,7 +36,7 @@ public final class ArchiveReader implements ArchiveContent {
 
   /** Reads {@code meta.json}. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
-    this(new CompressedBytes(archive));
+    this(new CompressedBytes(archive, (_, _) -> {}));
   }
 
   ArchiveReader(CompressedBytes compressed) throws IOException {

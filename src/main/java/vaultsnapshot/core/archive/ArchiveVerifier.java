@@ -3,9 +3,12 @@ package vaultsnapshot.core.archive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
+import vaultsnapshot.core.stream.Crc32c;
 
 /** Verifies a snapshot archive while it streams. */
 public final class ArchiveVerifier {
@@ -42,16 +45,31 @@ public final class ArchiveVerifier {
 
   private static VerifiedSnapshot verify(
       InputStream archive, int shownBytes, EntryStart.Receiver onEntry) throws IOException {
-    CompressedBytes compressed = new CompressedBytes(archive);
+    MessageDigest sha256 = Sha256.newDigest();
+    Crc32c crc32c = new Crc32c();
+    CompressedBytes compressed =
+        new CompressedBytes(
+            archive,
+            (bytes, length) -> {
+              sha256.update(bytes, 0, length);
+              crc32c.update(bytes, length);
+            });
     try (ArchiveReader reader = new ArchiveReader(compressed)) {
-      return verify(compressed, reader, shownBytes, onEntry);
+      long entries = reader.countEntries(shownBytes, onEntry);
+      List<String> unknown = verifyEnd(reader);
+      return new VerifiedSnapshot(
+          compressed.sizeBytes(),
+          HexFormat.of().formatHex(sha256.digest()),
+          crc32c.base64(),
+          reader.meta(),
+          entries,
+          reader.lasting(),
+          unknown);
     }
   }
 
-  static VerifiedSnapshot verify(
-      CompressedBytes compressed, ArchiveReader reader, int shownBytes, EntryStart.Receiver onEntry)
-      throws IOException {
-    long entries = reader.countEntries(shownBytes, onEntry);
+  /** Checks the sums and all else that follows the entries. Returns the unknown content. */
+  static List<String> verifyEnd(ArchiveReader reader) throws IOException {
     byte[] sums = reader.readSums();
     // The verifier can't check the content, because only the cluster's seal decrypts it.
     if (reader.readSealedSums().length == 0) {
@@ -65,13 +83,6 @@ public final class ArchiveVerifier {
     if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {
       unknown.add("meta.json Version " + reader.meta().version());
     }
-    return new VerifiedSnapshot(
-        compressed.sizeBytes(),
-        compressed.sha256(),
-        compressed.crc32c(),
-        reader.meta(),
-        entries,
-        reader.lasting(),
-        unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList());
+    return unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList();
   }
 }

@@ -2,23 +2,24 @@ package vaultsnapshot.core.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.util.HexFormat;
+import java.util.function.ObjIntConsumer;
 import java.util.zip.Inflater;
-import vaultsnapshot.core.stream.Crc32c;
 
-/** Reads the compressed archive and computes its size, SHA-256 and CRC32C. */
+/** Reads the compressed archive and counts its bytes. */
 final class CompressedBytes {
   private final InputStream in;
   private final byte[] buffer = new byte[256 << 10];
-  private final MessageDigest sha256 = Sha256.newDigest();
-  private final Crc32c crc32c = new Crc32c();
+  private final ObjIntConsumer<byte[]> onBytes;
   private int position;
   private int limit;
   private long sizeBytes;
   private String part = "the gzip header";
 
-  CompressedBytes(InputStream in) {
+  /**
+   * @param onBytes receives each piece of the archive, as a buffer and a length
+   */
+  CompressedBytes(InputStream in, ObjIntConsumer<byte[]> onBytes) {
+    this.onBytes = onBytes;
     this.in = in;
   }
 
@@ -71,15 +72,6 @@ final class CompressedBytes {
     return sizeBytes;
   }
 
-  String crc32c() {
-    return crc32c.base64();
-  }
-
-  /** Returns the SHA-256 in hexadecimal and resets it, so call it once. */
-  String sha256() {
-    return HexFormat.of().formatHex(sha256.digest());
-  }
-
   private DamagedArchiveException endedEarly() {
     return new DamagedArchiveException(
         "it ended early, after %d bytes, in %s. The server or the connection cut it off"
@@ -94,8 +86,7 @@ final class CompressedBytes {
     // A single read returns only one TLS record, which would cost a backup 5 % more CPU time.
     limit = in.readNBytes(buffer, 0, buffer.length);
     sizeBytes += limit;
-    sha256.update(buffer, 0, limit);
-    crc32c.update(buffer, limit);
+    onBytes.accept(buffer, limit);
     return limit > 0;
   }
 }

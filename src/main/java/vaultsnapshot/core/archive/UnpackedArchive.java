@@ -38,12 +38,12 @@ public final class UnpackedArchive {
    */
   public UnpackedArchive(InputStream archive, StagedFile state) throws IOException {
     this.state = state;
-    CompressedBytes compressed = new CompressedBytes(archive);
-    try (ArchiveReader reader = new ArchiveReader(compressed)) {
+    try (ArchiveReader reader = new ArchiveReader(archive)) {
       sizeBytes = reader.meta().stateSizeBytes();
       state.requireSpace(sizeBytes);
       reader.copyStateTo(state);
-      ArchiveVerifier.verify(compressed, reader, ArchiveVerifier.SHOWN_BYTES, this::addToIndex);
+      reader.countEntries(ArchiveVerifier.SHOWN_BYTES, this::addToIndex);
+      ArchiveVerifier.verifyEnd(reader);
       metaJson = reader.metaJson();
       time = reader.time();
       sums = reader.readSums();

@@ -61,7 +61,7 @@ public final class ArchiveBuilder {
     return this;
   }
 
-  ArchiveBuilder sums(String newSums) {
+  public ArchiveBuilder sums(String newSums) {
     sums = Optional.of(newSums);
     return this;
   }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.EntryLimit;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -116,6 +118,15 @@ final class UnpackedSnapshotTest {
         .hasMessageContaining("at most 64 MiB");
     assertThatThrownBy(() -> unpack(archive)).hasMessageContaining("at most 64 MiB");
     assertThat(file.sizeBytes()).as("read before the refusal").isLessThan(1 << 20);
+  }
+
+  @Test
+  void entriesThatDontMatchTheirChecksumAreRefused() {
+    String sums = new ArchiveBuilder().state(entry("a", 1)).text(ArchiveBuilder.SUMS);
+    byte[] archive = new ArchiveBuilder().state(entry("b", 1)).sums(sums).build();
+    assertThatThrownBy(() -> unpack(archive))
+        .isInstanceOf(DamagedArchiveException.class)
+        .hasMessageContaining("state.bin");
   }
 
   private static String value(OpenSnapshot snapshot, String path) throws Exception {
