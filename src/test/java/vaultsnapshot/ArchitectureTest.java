@@ -35,6 +35,7 @@ final class ArchitectureTest {
           "recovery.recover",
           "recovery.restore",
           "recovery.diff",
+          "recovery.cluster",
           "recovery.contents.rewrite",
           "recovery.items",
           "recovery.contents",

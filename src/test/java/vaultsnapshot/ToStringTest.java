@@ -12,10 +12,12 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +33,7 @@ import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.contents.Content;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -55,6 +58,8 @@ final class ToStringTest {
           Map.entry(URI.class, URI.create("https://vault.example.com:8200")),
           Map.entry(Duration.class, Duration.ofSeconds(1)),
           Map.entry(Instant.class, Instant.EPOCH),
+          Map.entry(InstantSource.class, InstantSource.system()),
+          Map.entry(ByteBuffer.class, ByteBuffer.allocate(0)),
           Map.entry(X509Certificate.class, CLIENT.certificate()),
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
 
@@ -165,6 +170,7 @@ final class ToStringTest {
       case "List" -> List.of(sample(arguments[0]));
       case "Set" -> Set.of(sample(arguments[0]));
       case "Content" -> (Content<String>) () -> CANARY;
+      case "Receiver" -> (Receiver<String>) _ -> {};
       case "Function" -> Function.identity();
       case "Map" -> Map.of("key", sample(arguments[1]));
       default -> throw new AssertionError("Add a sample for " + type);

@@ -37,20 +37,16 @@ import vaultsnapshot.core.errors.InvalidInputException;
     description = "Take, check and restore snapshots of Vault and OpenBao clusters.",
     synopsisSubcommandLabel = "COMMAND",
     footer = {
-      "",
-      "Environment variables:",
-      "  S3:     SNAPSHOT_BUCKET, CLUSTER_NAME, AWS_REGION, AWS_PROFILE, S3_PATH_STYLE",
-      "  Vault:  VAULT_ADDR, VAULT_TOKEN, VAULT_CACERT, VAULT_TLS_SERVER_NAME,",
-      "          VAULT_CLIENT_CERT, VAULT_CLIENT_KEY (or OpenBao's BAO_ADDR and so on)",
-      "  Others: HTTPS_PROXY, NO_PROXY, TMPDIR, STAGING",
-      "",
+      "Variables: SNAPSHOT_BUCKET, CLUSTER_NAME, AWS_REGION, AWS_PROFILE, VAULT_ADDR,",
+      "VAULT_TOKEN, VAULT_CACERT, VAULT_TLS_SERVER_NAME, VAULT_CLIENT_CERT and _KEY",
+      "(also with BAO_), HTTPS_PROXY, NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING.",
       "Exit codes: 0 success, 1 a snapshot is damaged or has no receipt, 2 wrong",
       "arguments or settings, 3 any other failure, 130 interrupted with Ctrl-C."
     })
 record Commands(CommandContext context) implements Callable<Integer> {
   /** Commands that change a cluster, so it must be clear which one the user means. */
   private static final Set<String> CHANGES =
-      Set.of("restore", "recover", "remove-peer", "join", "bootstrap");
+      Set.of("restore", "recover", "end-pause", "remove-peer", "join", "bootstrap");
 
   /** Runs the command that the arguments name and returns its exit code. */
   int run(String... arguments) {
@@ -89,6 +85,7 @@ record Commands(CommandContext context) implements Callable<Integer> {
         .addSubcommand(new KvCommand(context))
         .addSubcommand(new RecoverCommand(context))
         .addSubcommand(new DiffCommand(context))
+        .addSubcommand(new EndPauseCommand(context))
         .addSubcommand(new UsageCommand(context))
         .addSubcommand("inspect", inspect)
         .addSubcommand(completion)

@@ -5,7 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.restore.TargetCluster;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /** Asks for the host name of a cluster before a command replaces its data. */
 final class HostConfirmation {

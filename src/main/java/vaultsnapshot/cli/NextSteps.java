@@ -7,36 +7,36 @@ import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.contents.Seal;
-import vaultsnapshot.recovery.restore.Replacement;
-import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.RestorePlan;
-import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.restore.RestoreResult;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
   private NextSteps() {}
 
   /** Returns how to undo the restore. */
-  static String undo(RestorePlan plan, String backup) {
-    if (plan.target().contents().isEmpty()) {
+  static String undo(ClusterComparison comparison, String backup) {
+    if (comparison.target().contents().isEmpty()) {
       return "This cluster is new, so there is nothing to go back to. Its backup %s has no secrets engines, login methods or policies."
           .formatted(backup);
     }
     // The data of another cluster will hide that the backup was taken from this one.
-    String move = plan.source() == RestorePlan.Source.OTHER_CLUSTER ? " --move" : "";
+    String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
     return """
     Backed up the present data. To bring it back later, run:
       VAULT_ADDR=%s vault-snapshot restore %s%s\
     """
-        .formatted(word(plan.target().address()), Printable.shellWord(backup), move);
+        .formatted(word(comparison.target().address()), Printable.shellWord(backup), move);
   }
 
   /** Returns how to find the snapshots from before a restore that began at this time. */
-  static String otherSnapshot(RestorePlan plan, Instant begin) {
+  static String otherSnapshot(ClusterComparison comparison, Instant begin) {
     // A scheduled backup may already have stored the new cluster's empty data.
     String limit =
-        plan.target().contents().isEmpty()
+        comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
             : begin.truncatedTo(ChronoUnit.SECONDS).toString();
     return "If this was the wrong snapshot, don't restore 'newest', which soon has this data too. Take one from before %s in 'vault-snapshot list'."
@@ -44,12 +44,15 @@ final class NextSteps {
   }
 
   /** Returns the result, the nodes to restart, and how to check the cluster. */
-  static String after(RestorePlan plan, Replacement replacement, Restore restore) {
-    boolean rewritten = replacement instanceof RewrittenRestore;
-    if (plan.newCluster() && !rewritten) {
-      return completeNewCluster(plan, restore.sealedItself());
+  static String after(RestorePlan plan, RestoreResult result) {
+    ClusterComparison comparison = plan.comparison();
+    boolean rewritten = plan.isRewritten();
+    if (comparison.newCluster() && !rewritten) {
+      return completeNewCluster(comparison, result.sealed())
+          + "\n"
+          + pause(plan, result).stripTrailing();
     }
-    String report = RestoreTexts.report(replacement.report());
+    String report = RestoreTexts.report(plan.replacement().report());
     return """
     %s%s
     %s To check the cluster, run:
@@ -57,30 +60,48 @@ final class NextSteps {
       %s operator raft list-peers\
     """
         .formatted(
-            report.isEmpty() ? "Restored.\n" : "Restored, except for this:\n" + report,
-            restarts(plan, restore.nodesToRestart()),
+            (report.isEmpty() ? "Restored.\n" : "Restored, except for this:\n" + report)
+                + pause(plan, result)
+                + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
+            restarts(comparison, result.nodesToRestart()),
             rewritten
                 ? "The cluster's own unseal keys and root tokens still work, and so do the snapshot's users."
                 : "Log in with a token or user from before the snapshot.",
-            word(plan.target().address()),
-            plan.target().program());
+            word(comparison.target().address()),
+            comparison.target().program());
   }
 
-  private static String restarts(RestorePlan plan, List<URI> nodes) {
-    Seal seal = plan.target().seal();
+  /** Returns whole lines about a pause of {@code recover} that the snapshot contains. */
+  private static String pause(RestorePlan plan, RestoreResult result) {
+    if (result.sealed()) {
+      return "If clients then get the error 429, the snapshot was taken while 'recover' had paused them. Run: vault-snapshot end-pause\n";
+    }
+    if (result.pause().equals(PauseState.NONE)) {
+      return "";
+    }
+    return (result.pause().equals(PauseState.UNKNOWN)
+            ? "The cluster refuses requests. The snapshot may have been taken while 'recover' had paused the clients. "
+            : "The snapshot was taken while 'recover' had paused the clients. ")
+        + PauseTexts.state(result.pause(), plan.target().program())
+        + "\n";
+  }
+
+  private static String restarts(ClusterComparison comparison, List<URI> nodes) {
+    Seal seal = comparison.target().seal();
     if (nodes.isEmpty()) {
       return "No node needs a restart.";
     }
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
         + (seal.isShamir() ? " Repeat its unseal command for each key." : "")
         + nodes.stream()
-            .map(node -> "\n  " + restart(plan, node) + "\n  " + unseal(plan, node, seal))
+            .map(node ->
+                "\n  " + restart(comparison, node) + "\n  " + unseal(comparison, node, seal))
             .collect(Collectors.joining());
   }
 
-  private static String completeNewCluster(RestorePlan plan, boolean sealed) {
-    URI node = plan.target().address();
-    Seal seal = plan.origin().seal();
+  private static String completeNewCluster(ClusterComparison comparison, boolean sealed) {
+    URI node = comparison.target().address();
+    Seal seal = comparison.origin().seal();
     return """
     %s Next:
     1. %s
@@ -92,26 +113,26 @@ final class NextSteps {
     """
         .formatted(
             sealed ? "The node took the snapshot and sealed itself." : "Restored.",
-            (RestoreTexts.newSeal(plan) + " Restart Vault:").strip(),
-            restart(plan, node),
+            (RestoreTexts.newSeal(comparison) + " Restart Vault:").strip(),
+            restart(comparison, node),
             seal.isShamir()
                 ? "Unseal it with the keys that were valid when the snapshot was taken"
                 : "Check that it has unsealed itself",
-            unseal(plan, node, seal),
+            unseal(comparison, node, seal),
             seal.isShamir() ? ", and unseal it with the same keys" : "",
             word(node));
   }
 
-  private static String restart(RestorePlan plan, URI node) {
+  private static String restart(ClusterComparison comparison, URI node) {
     return "ssh "
         + Printable.shellWord(VaultAddressParser.host(node))
         + " sudo systemctl restart "
-        + (plan.target().openBao() ? "openbao" : "vault");
+        + (comparison.target().openBao() ? "openbao" : "vault");
   }
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */
-  private static String unseal(RestorePlan plan, URI node, Seal seal) {
-    return plan.target().program()
+  private static String unseal(ClusterComparison comparison, URI node, Seal seal) {
+    return comparison.target().program()
         + (seal.isShamir() ? " operator unseal -address=" : " status -address=")
         + word(node);
   }

@@ -24,9 +24,9 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.restore.TargetCluster;
 
 /**
  * Backs up the data that a restore replaces. The backup goes into the folder {@code CLUSTER_NAME}

@@ -23,23 +23,28 @@ import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.SnapshotOrigin;
-import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.Restore;
 import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
-import vaultsnapshot.recovery.restore.TargetCluster;
 
 /** Restores a cluster from a snapshot. */
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
     header = "Replace all data of a cluster with a snapshot.",
     description =
         "The command verifies the snapshot, asks for unseal keys if it needs any, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
@@ -76,6 +81,9 @@ final class RestoreCommand implements Callable<Integer> {
               + " works too if the snapshot was taken from this cluster.")
   private Optional<String> confirmed = Optional.empty();
 
+  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  private boolean dryRun;
+
   @Mixin private FormerOptions formerOptions = new FormerOptions();
 
   RestoreCommand(CommandContext context) {
@@ -92,6 +100,7 @@ final class RestoreCommand implements Callable<Integer> {
     try (unsealer;
         VaultClient vault = connect();
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
+      ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       TargetCluster target = TargetCluster.read(cluster);
       if (newCluster) {
@@ -99,18 +108,24 @@ final class RestoreCommand implements Callable<Integer> {
       }
       SnapshotOrigin origin = new SnapshotOrigin();
       SnapshotMeta meta = snapshot.verify(context, origin).meta();
-      RestorePlan plan = new RestorePlan(target, snapshot.clusterId(), meta, origin, newCluster);
-      plan.requirePossible();
-      if (plan.needsRewriting() || canRewriteWithKms(plan) || isCopy(snapshot, plan)) {
-        restoreRewritten(cluster, snapshot, plan);
-      } else {
-        Task<InputStream> upload =
-            () ->
-                new ProgressLine(context)
-                    .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
-        replaceData(cluster, snapshot, plan, new PlainRestore(plan, upload, snapshot.sizeBytes()));
+      ClusterComparison comparison =
+          new ClusterComparison(target, snapshot.clusterId(), meta, origin, newCluster);
+      comparison.requirePossible();
+      OldCluster typed = copy ? OldCluster.RUNS : move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
+      if (comparison.needsRewriting() || canRewriteWithKms(comparison)) {
+        return restoreRewritten(cluster, snapshot, comparison, typed);
       }
-      return ExitCode.SUCCESS;
+      OldCluster oldCluster = askIfUnknown(snapshot, comparison, typed);
+      if (oldCluster == OldCluster.RUNS) {
+        return restoreRewritten(cluster, snapshot, comparison, oldCluster);
+      }
+      Task<InputStream> upload =
+          () ->
+              new ProgressLine(context)
+                  .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
+      Replacement plain = new PlainRestore(comparison, upload, snapshot.sizeBytes());
+      return askAndRestore(
+          cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, plain));
     }
   }
 
@@ -126,35 +141,39 @@ final class RestoreCommand implements Callable<Integer> {
    * A cluster with the same KMS key would take the snapshot as it is, but lose its root tokens.
    * That remains the way for users who may not use the key.
    */
-  private boolean canRewriteWithKms(RestorePlan plan) {
+  private boolean canRewriteWithKms(ClusterComparison comparison) {
     return !newCluster
-        && plan.source() != RestorePlan.Source.TARGET
-        && unsealer.opensWithoutAsking(plan.origin().seal());
+        && comparison.source() != ClusterComparison.Source.TARGET
+        && unsealer.opensWithoutAsking(comparison.origin().seal());
   }
 
   /** Asks for all keys before the questions whose answers appear on the screen. */
-  private void restoreRewritten(VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan)
+  private int restoreRewritten(
+      VaultSession cluster,
+      SelectedSnapshot snapshot,
+      ClusterComparison comparison,
+      OldCluster known)
       throws IOException, InterruptedException {
-    if (plan.needsRewriting() && isUndecided(plan) && !context.terminal()) {
+    if (comparison.needsRewriting() && comparison.needsDecision(known) && !context.terminal()) {
       throw HostConfirmation.refused(
           "--copy or --move",
           "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
-              .formatted(RestoreTexts.origin(snapshot, plan)));
+              .formatted(RestoreTexts.origin(snapshot, comparison)));
     }
-    context.print(RestoreTexts.whyRewritten(plan, copy));
+    context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
         OpenSnapshot source = unseal(file);
         StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
-      if (copy) {
-        plan.requireOtherCluster(source);
+      if (known == OldCluster.RUNS) {
+        comparison.requireOtherCluster(source);
       }
       try (OpenSnapshot target = PresentData.open(context, cluster, present, unsealer)) {
-        Purpose purpose = isCopy(snapshot, plan) ? Purpose.COPY : Purpose.MOVE;
-        replaceData(
-            cluster,
-            snapshot,
-            plan,
-            RewrittenRestore.prepare(source, target, purpose, plan.target().plugins()::has));
+        OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
+        Replacement rewritten =
+            RewrittenRestore.prepare(
+                source, target, oldCluster.purpose(), comparison.target().plugins()::has);
+        return askAndRestore(
+            cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, rewritten));
       }
     }
   }
@@ -165,60 +184,68 @@ final class RestoreCommand implements Callable<Integer> {
     return unsealer.unseal(sealed, "the snapshot's unseal key");
   }
 
-  private boolean isUndecided(RestorePlan plan) {
-    return !copy && !move && !newCluster && plan.source() != RestorePlan.Source.TARGET;
-  }
-
-  /** Returns whether the snapshot's cluster still runs, so that this restore makes a copy of it. */
-  private boolean isCopy(SelectedSnapshot snapshot, RestorePlan plan)
+  /** Asks whether the snapshot's cluster still runs, if that matters and a user can answer. */
+  private OldCluster askIfUnknown(
+      SelectedSnapshot snapshot, ClusterComparison comparison, OldCluster known)
       throws IOException, InterruptedException {
     String question =
         "The snapshot comes from %s. Does that cluster still run? (y/n): "
-            .formatted(RestoreTexts.origin(snapshot, plan));
-    while (isUndecided(plan) && context.terminal()) {
+            .formatted(RestoreTexts.origin(snapshot, comparison));
+    while (comparison.needsDecision(known) && context.terminal()) {
       String answer = context.ask(question, "yes or no");
-      copy = answer.matches("(?i)y|yes");
-      move = answer.matches("(?i)n|no");
+      if (answer.matches("(?i)y|yes|n|no")) {
+        return answer.matches("(?i)y|yes") ? OldCluster.RUNS : OldCluster.IS_GONE;
+      }
     }
-    return copy;
+    return known;
   }
 
   /** Shows the plan, asks, backs up the present data, replaces it, and prints the next steps. */
-  private void replaceData(
-      VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan, Replacement replacement)
+  private int askAndRestore(VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan)
       throws IOException, InterruptedException {
-    TargetCluster target = plan.target();
+    ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
     // A copy can have the cluster ID of the original.
-    boolean mayBeCopy = plan.source() == RestorePlan.Source.OTHER_NODES;
+    boolean mayBeCopy = comparison.source() == ClusterComparison.Source.OTHER_NODES;
     Optional<PresentData> backup =
         newCluster || noBackup
             ? Optional.empty()
-            : Optional.of(PresentData.of(context, target, !mayBeCopy));
-    context.out().print(RestoreTexts.plan(snapshot, plan, replacement, backup, clusterName));
+            : Optional.of(PresentData.of(context, plan.target(), !mayBeCopy));
+    context.out().print(RestoreTexts.plan(snapshot, plan, backup, clusterName));
+    if (dryRun) {
+      context.print(RestoreTexts.DRY_RUN);
+      return ExitCode.SUCCESS;
+    }
     HostConfirmation.require(
         context,
-        target,
+        plan.target(),
         confirmed,
         "replace this cluster's data",
-        clusterName.filter(_ -> plan.acceptsClusterName()));
+        clusterName.filter(_ -> comparison.acceptsClusterName()));
     Instant begin = context.clock().instant();
-    Restore restore = new Restore(cluster.until(Deadlines.transfer()), target, context::print);
+    Restore restore =
+        new Restore(
+            cluster.until(Deadlines.transfer()),
+            plan.target(),
+            stage -> context.print(PauseTexts.stage(stage)),
+            Polling.REAL_TIME);
+    RestoreResult result;
     try {
       if (backup.isPresent()) {
-        context.print(NextSteps.undo(plan, backup.get().backUp(cluster)));
+        context.print(NextSteps.undo(comparison, backup.get().backUp(cluster)));
       }
-      replacement.run(restore);
+      result = plan.run(restore);
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      context.note(restore.effect().message());
+      context.note(RestoreTexts.effect(restore.effect()));
       throw failure;
     }
-    context.print(NextSteps.after(plan, replacement, restore));
+    context.print(NextSteps.after(plan, result).stripTrailing());
     boolean usesBucket =
         !(snapshot instanceof SnapshotFile)
             || context.environment().text("SNAPSHOT_BUCKET").isPresent();
-    if (!copy && usesBucket) {
-      context.print(NextSteps.otherSnapshot(plan, begin));
+    if (plan.oldCluster() != OldCluster.RUNS && usesBucket) {
+      context.print(NextSteps.otherSnapshot(comparison, begin));
     }
+    return result.pause().mayBePaused() ? ExitCode.FAILED : ExitCode.SUCCESS;
   }
 }

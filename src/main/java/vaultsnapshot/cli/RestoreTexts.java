@@ -7,33 +7,50 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.PlainRestore;
-import vaultsnapshot.recovery.restore.PluginCatalog;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
-import vaultsnapshot.recovery.restore.TargetCluster;
 
 /** Texts that {@code restore} prints before it changes a cluster. */
 final class RestoreTexts {
+  static final String DRY_RUN = "This was a dry run. Nothing was changed.";
+
   private RestoreTexts() {}
+
+  /** Says after a failure what has happened to the cluster's data. */
+  static String effect(Effect effect) {
+    return switch (effect) {
+      case UNCHANGED -> "The cluster was not changed.";
+      case UNCLEAR ->
+          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log before you run the command again.";
+      case ACCEPTED ->
+          "The node accepted the snapshot and replaces the cluster's data. The node's log shows when this is done.";
+      case APPLIED -> "The cluster has the restored data.";
+    };
+  }
 
   /** Returns what the restore will replace, for the user to confirm. */
   static String plan(
       SelectedSnapshot snapshot,
       RestorePlan plan,
-      Replacement replacement,
       Optional<PresentData> backup,
       Optional<String> clusterName)
       throws InterruptedException {
+    ClusterComparison comparison = plan.comparison();
+    Replacement replacement = plan.replacement();
     TargetCluster target = plan.target();
     return row(
             "Snapshot",
             snapshot.location(),
             "complete and undamaged, %,d bytes, Raft index %d"
-                .formatted(snapshot.sizeBytes(), plan.meta().index()))
+                .formatted(snapshot.sizeBytes(), comparison.meta().index()))
         + row(
             "Taken",
             snapshot.takenAt().map(time -> time + " (" + age(time) + " ago)").orElse("unknown"))
@@ -48,7 +65,7 @@ final class RestoreTexts {
         + row("Data now", target.contents().describe())
         + row(
             "Lost",
-            lost(plan, replacement),
+            lost(comparison, replacement),
             target.contents().isEmpty()
                 ? ""
                 : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault never deletes their database and cloud users.",
@@ -60,9 +77,14 @@ final class RestoreTexts {
                     "The present data is first stored in %s, unless you add --no-backup."
                         .formatted(data.location()))
                 .orElse("None"))
-        + row("Warning", otherCluster(snapshot, plan, clusterName), otherServer(plan, replacement))
+        + row(
+            "Warning",
+            otherCluster(snapshot, comparison, clusterName),
+            undecided(plan),
+            otherServer(comparison, replacement),
+            sealable(plan))
         + report(replacement.report())
-        + row("Needed", needed(plan));
+        + row("Needed", needed(comparison));
   }
 
   /** Returns whole lines that name what won't work as before. */
@@ -78,78 +100,92 @@ final class RestoreTexts {
     return lines.isEmpty() ? "" : "%-10s%s\n".formatted(label, lines);
   }
 
-  private static String lost(RestorePlan plan, Replacement replacement) {
+  private static String lost(ClusterComparison comparison, Replacement replacement) {
     String written = "Everything that was written since the snapshot.";
-    if (plan.source() == RestorePlan.Source.TARGET) {
+    if (comparison.source() == ClusterComparison.Source.TARGET) {
       return written;
     }
     String all =
-        plan.target().contents().isEmpty()
+        comparison.target().contents().isEmpty()
             ? "No data, because this cluster is new."
             : "All data of this cluster.";
-    return (plan.source() == RestorePlan.Source.OTHER_NODES ? written : all)
+    return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
         + (replacement instanceof RewrittenRestore
             ? "\nThis cluster's root tokens stay valid. All its other tokens and logins end, unless the snapshot has them."
             : "\nThe snapshot's keys, tokens and autopilot settings replace this cluster's own, also its root tokens.");
   }
 
+  /**
+   * A script that says nothing gets a move, which harms the snapshot's cluster if that still runs.
+   */
+  private static String undecided(RestorePlan plan) {
+    return plan.comparison().needsDecision(plan.oldCluster())
+        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and static roles. It deletes their database and cloud users, and changes their passwords.\nIf the snapshot's cluster still runs, add --copy. If it doesn't, add --move."
+        : "";
+  }
+
+  static String sealable(RestorePlan plan) {
+    return plan.sealable().stream().map(PauseTexts::sealable).collect(Collectors.joining("\n"));
+  }
+
   /** Warns of a wrong VAULT_ADDR. A new cluster has nothing to lose. */
   private static String otherCluster(
-      SelectedSnapshot snapshot, RestorePlan plan, Optional<String> clusterName) {
-    if (plan.source() == RestorePlan.Source.TARGET || plan.target().contents().isEmpty()) {
+      SelectedSnapshot snapshot, ClusterComparison comparison, Optional<String> clusterName) {
+    if (comparison.source() == ClusterComparison.Source.TARGET
+        || comparison.target().contents().isEmpty()) {
       return "";
     }
-    String nodes = String.join(", ", plan.meta().nodes());
-    if (plan.source() == RestorePlan.Source.OTHER_NODES) {
+    String nodes = String.join(", ", comparison.meta().nodes());
+    if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
       return "The snapshot was taken on other nodes: %s.\nIf you haven't replaced the nodes since, one cluster is a copy of the other. Check VAULT_ADDR."
           .formatted(nodes);
     }
-    if (!Collections.disjoint(plan.meta().nodes(), plan.target().raftAddresses())) {
+    if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
       return "The snapshot comes from another cluster whose nodes had the same addresses: %s.\nThis is normal after a rebuild or an earlier restore. Otherwise, check VAULT_ADDR."
           .formatted(nodes);
     }
     return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s."
         .formatted(
-            origin(snapshot, plan),
+            origin(snapshot, comparison),
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
   }
 
   /** Warns of differences between the servers that the command can't name one by one. */
-  private static String otherServer(RestorePlan plan, Replacement replacement) {
+  private static String otherServer(ClusterComparison comparison, Replacement replacement) {
     if (replacement instanceof PlainRestore) {
-      if (plan.changesProduct()) {
+      if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
       // The snapshot names its active node, which tells standbys that they aren't its members.
-      return plan.source() != RestorePlan.Source.TARGET
-              && !plan.target().openBao()
-              && plan.target().addresses().size() > 1
+      return comparison.source() != ClusterComparison.Source.TARGET
+              && !comparison.target().openBao()
+              && comparison.target().addresses().size() > 1
           ? "If the snapshot's nodes still run, stop them first. Otherwise, this cluster's standbys contact them, and then leave this cluster."
           : "";
     }
-    return plan.target().plugins().isKnown()
+    return comparison.target().plugins().isKnown()
         ? ""
         : "Engines and login methods only work if this cluster has their plugins. To check this, your token needs: "
             + PluginCatalog.POLICY;
   }
 
   /** Returns the snapshot's cluster. A file only shows its nodes. */
-  static String origin(SelectedSnapshot snapshot, RestorePlan plan) {
-    return snapshot.cluster().orElse("nodes " + String.join(", ", plan.meta().nodes()));
+  static String origin(SelectedSnapshot snapshot, ClusterComparison comparison) {
+    return snapshot.cluster().orElse("nodes " + String.join(", ", comparison.meta().nodes()));
   }
 
   /** Returns what the cluster needs to take the snapshot and to start, unless it has that now. */
-  private static String needed(RestorePlan plan) {
-    return plan.newCluster() && plan.origin().seal().isShamir()
-        ? "The unseal keys that were valid when the snapshot was taken. " + newSeal(plan)
-        : newSeal(plan);
+  private static String needed(ClusterComparison comparison) {
+    return comparison.newCluster() && comparison.origin().seal().isShamir()
+        ? "The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison)
+        : newSeal(comparison);
   }
 
   /** Returns how to change the nodes' seal, if they need another one. */
-  static String newSeal(RestorePlan plan) {
-    Seal present = plan.target().seal();
-    Seal seal = plan.origin().seal();
-    if (plan.needsRewriting() || !plan.changesKey()) {
+  static String newSeal(ClusterComparison comparison) {
+    Seal present = comparison.target().seal();
+    Seal seal = comparison.origin().seal();
+    if (comparison.needsRewriting() || !comparison.changesKey()) {
       return "";
     }
     if (seal.isShamir()) {
@@ -163,9 +199,9 @@ final class RestoreTexts {
   }
 
   /** Returns why the command asks for unseal keys. */
-  static String whyRewritten(RestorePlan plan, boolean copy) {
+  static String whyRewritten(ClusterComparison comparison, boolean copy) {
     String why =
-        switch (plan.source()) {
+        switch (comparison.source()) {
           case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
           case OTHER_NODES -> "The snapshot was taken on other nodes.";
           case TARGET ->

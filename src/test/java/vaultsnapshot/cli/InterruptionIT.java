@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -120,7 +121,7 @@ final class InterruptionIT {
   void interruptedPauseIsReportedInPlainWords() throws IOException {
     vault.answer(FakeVault.SNAPSHOT + "-force", json(204, ""));
     Running running = restore(vault.address());
-    running.awaitOutput("Waiting until it has applied it.");
+    running.awaitOutput(PauseTexts.stage(Stage.APPLYING));
     Result result = running.interrupt().await();
     assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);
     assertThat(result.err())

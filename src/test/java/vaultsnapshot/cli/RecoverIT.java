@@ -184,6 +184,14 @@ final class RecoverIT {
     Result taken = cli.run("snapshot");
     assertThat(taken.exitCode()).as(taken.err()).isZero();
 
+    // Vault doesn't note when the settings were changed.
+    call(
+        "POST",
+        "secret/metadata/app/db",
+        Json.of("max_versions", 3, "custom_metadata", Json.of("a", "b")));
+    assertThat(cli.answer(answers("yes"), "recover", "secret/app/db").out())
+        .contains("change max_versions", "change custom_metadata", "Recovered");
+
     call("DELETE", "secret/data/app/db", new JsonObject());
     assertThat(cli.run("recover", "secret/app/db").out())
         .as("without keys")

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,9 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -25,11 +32,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.Waiting;
 
 /** Brings a login method back to a single node, while something goes wrong. */
@@ -52,8 +62,11 @@ final class RecoverWholeIT {
     api.post(
         "sys/quotas/rate-limit/busy", json("{'path': 'busy/', 'rate': 5000, 'block_interval': 2}"));
     api.post("sys/auth/userpass", json("{'type': 'userpass'}"));
+    api.post("sys/auth/jwt", json("{'type': 'jwt'}"));
+    api.post("busy/lost", json("{'a': 1}"));
     api.post("auth/userpass/users/ann", json("{'password': 'secret'}"));
     snapshot = api.snapshot(folder.resolve("older.snap"));
+    api.delete("busy/lost");
     api.post("sys/rotate");
     api.post(
         "sys/quotas/config",
@@ -92,13 +105,15 @@ final class RecoverWholeIT {
   @Test
   @Tag("both-products")
   void writeThatPassesThePauseIsKeptAndTheBackupHasNoPause() {
-    cli.when("Restoring.", () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
+    cli.when(Stage.SENDING, () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
 
     assertThat(recover()).as(cli::err).isZero();
 
     assertThat(cli.out())
         .containsSubsequence(
-            "auth/userpass/ (userpass)", "Taking another snapshot", "Recovered auth/userpass/.");
+            "auth/userpass/ (userpass)",
+            PauseTexts.stage(Stage.REPEATING),
+            "Recovered auth/userpass/.");
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.list("busy")).contains("late");
     assertOwnLimits();
@@ -114,19 +129,19 @@ final class RecoverWholeIT {
 
   @Test
   void writesAreOnlyLostOnRequest() {
-    cli.when("Restoring.", () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
+    cli.when(Stage.SENDING, () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
 
     assertThat(recover()).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("was not changed", "--allow-lost-writes");
     assertThat(annCanLogIn()).isFalse();
 
     assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
-    assertThat(cli.out()).contains("that are lost: 1\n");
+    assertThat(cli.out()).contains("but other writes are lost", "that are lost: 1\n");
   }
 
   @Test
   void interruptionEndsThePause() {
-    cli.when("Restoring.", () -> Thread.currentThread().interrupt());
+    cli.when(Stage.SENDING, () -> Thread.currentThread().interrupt());
 
     assertThat(recover()).isNotZero();
 
@@ -138,9 +153,9 @@ final class RecoverWholeIT {
   @Test
   void pauseEndsWhenTheConnectionIsBack() {
     LocalNode node = cluster.leader();
-    cli.when("Restoring.", node::kill);
+    cli.when(Stage.SENDING, node::kill);
     cli.when(
-        "can't be ended yet",
+        Stage.WAITING_FOR_NODE,
         () -> {
           if (!node.isRunning()) {
             cluster.startNode(node);
@@ -152,32 +167,139 @@ final class RecoverWholeIT {
     assertThat(cli.out()).contains("The pause has ended.");
   }
 
+  /** Vault writes this setting after it has asked the slow provider. */
   @Test
-  void printedCommandsEndThePauseOfAKilledCommand() throws Exception {
+  @Tag("both-products")
+  void slowWriteIsKept() throws Exception {
+    CountDownLatch asked = new CountDownLatch(1);
+    HttpServer provider =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    String address = "http://127.0.0.1:" + provider.getAddress().getPort();
+    provider.createContext(
+        "/",
+        exchange -> {
+          asked.countDown();
+          LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
+          exchange.sendResponseHeaders(200, 0);
+          exchange
+              .getResponseBody()
+              .write(Json.of("issuer", address).toString().getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    provider.start();
+    FutureTask<BaoAnswer> write =
+        new FutureTask<>(() -> api.post("auth/jwt/config", Json.of("oidc_discovery_url", address)));
+    cli.when(
+        Stage.PAUSING,
+        () -> {
+          Thread.ofPlatform().start(write);
+          Waiting.until("the slow request", Duration.ofMinutes(1), () -> asked.getCount() == 0);
+        });
+    try {
+      assertThat(recover()).as(cli::err).isZero();
+    } finally {
+      provider.stop(0);
+    }
+    assertThat(write.get().isSuccess()).isTrue();
+    assertThat(api.get("auth/jwt/config").data().get("oidc_discovery_url").getAsString())
+        .isEqualTo(address);
+    assertThat(cli.out()).contains("POST auth/jwt/config");
+  }
+
+  @Test
+  @Tag("both-products")
+  void openMonitorIsNamedBeforeThePause() throws Exception {
+    try (InputStream monitor = api.open("sys/monitor")) {
+      cli.when("GET sys/monitor", () -> Thread.currentThread().interrupt());
+      assertThat(recover()).isNotZero();
+      assertThat(monitor).isNotNull();
+    }
+    assertThat(cli.out()).contains("The clients were not paused.");
+  }
+
+  @Test
+  @Tag("both-products")
+  void pauseOfAKilledCommandIsFoundAndEndedAlsoInABackup(@TempDir Path programs) throws Exception {
+    new BaoSetup(api)
+        .policy(
+            "admin",
+            "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    String token =
+        api.post("auth/token/create", json("{'policies': ['admin']}"))
+            .auth()
+            .get("client_token")
+            .getAsString();
     CommandLineProcess.Running running =
         new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
     Waiting.until(
         "the pause",
         Duration.ofMinutes(1),
         () -> api.statusOf("sys/mounts").equals(Optional.of(429)));
-    running.process().destroyForcibly();
-    String commands =
-        running
-            .await()
-            .out()
-            .lines()
-            .filter(line -> line.matches("  (vault|bao|printf) .*"))
-            .collect(Collectors.joining("\n"));
+    running.process().destroyForcibly().waitFor();
+    String paused = api.snapshot(folder.resolve("paused.snap")).toString();
+    TestCommandLine colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
 
-    new Terminal(
-            folder, variables(Map.of("PATH", System.getenv("PATH"), "HOME", folder.toString())))
-        .run(
-            "%s() { '%s' \"$@\" >/dev/null; }\n%s"
-                .formatted(
-                    Product.chosen() == Product.VAULT ? "vault" : "bao",
-                    Product.chosen().program(),
-                    commands),
-            _ -> "");
+    for (String[] command : List.of(arguments(), new String[] {"restore", paused})) {
+      assertThat(colleague.run(keys(), command)).isEqualTo(ExitCode.FAILED);
+      assertThat(colleague.err())
+          .contains("(token 'root') began at 20", "vault-snapshot end-pause");
+    }
+    assertThat(colleague.run(List.of("no"), "end-pause")).isEqualTo(ExitCode.FAILED);
+    assertThat(api.statusOf("sys/mounts")).hasValue(429);
+    assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+    assertOwnLimits();
+
+    assertThat(colleague.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
+        .as(colleague::err)
+        .isZero();
+    assertThat(colleague.out()).contains("had paused the clients. The pause has ended.");
+    assertOwnLimits();
+
+    String later =
+        api.post("auth/token/create", json("{'policies': ['admin']}"))
+            .auth()
+            .get("client_token")
+            .getAsString();
+    TestCommandLine lockedOut = new TestCommandLine(variables(Map.of("VAULT_TOKEN", later)));
+    assertThat(lockedOut.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
+    assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+
+    Path program =
+        Files.createSymbolicLink(
+            programs.resolve(Product.chosen().program().getFileName()), Product.chosen().program());
+    TestCommandLine opener =
+        new TestCommandLine(Map.of("PATH", programs + ":" + System.getenv("PATH")));
+    String twice = "for i in 1 2; do \"$0\" secrets list >/dev/null || exit; done";
+    assertThat(opener.run(keys(), "open", paused, "--", "sh", "-c", twice, program.toString()))
+        .as(opener::err)
+        .isZero();
+  }
+
+  @Test
+  void noStopsEverything() {
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("no")).toList();
+    assertThat(cli.run(answers, arguments("busy/lost"))).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.out())
+        .containsSubsequence(
+            "busy/lost", "auth/userpass/ (userpass)", "[y/N]", "Nothing was changed.");
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  @Test
+  void refusedHostNameAndDryRunWriteNoItemEither() {
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+    String[] command = {
+      "recover", "busy/lost", "auth/userpass/", "--snapshot", snapshot.toString()
+    };
+    assertThat(cli.run(answers, command)).isEqualTo(ExitCode.USAGE);
+
+    assertThat(recover("busy/lost", "--dry-run")).as(cli::err).isZero();
+    assertThat(cli.out()).contains("busy/lost", "auth/userpass/ (userpass)", RestoreTexts.DRY_RUN);
+
+    assertThat(api.statusOf("busy/lost")).hasValue(404);
+    assertThat(annCanLogIn()).isFalse();
   }
 
   @Test

@@ -107,6 +107,14 @@ final class RestoreIT {
         .contains("another cluster: nodes " + staging.leader().clusterAddress())
         .containsPattern("Taken +20\\d\\d-");
 
+    Result dry =
+        cli(production, "production")
+            .run("restore", stagingSnapshot.toString(), "--move", "--dry-run");
+    assertThat(dry.exitCode()).as(dry.err()).isZero();
+    assertThat(dry.out())
+        .contains("Data now", RestoreTexts.DRY_RUN)
+        .doesNotContain("this is a move");
+    checkEveryNode(production.keys().rootToken(), "app/db", 200);
     assertThat(keys()).as("no backup of production in staging's folder").isEqualTo(stored);
   }
 
@@ -141,6 +149,10 @@ final class RestoreIT {
     Result done =
         cli(production, "production").run("restore", stagingSnapshot.toString(), "--confirm", HOST);
     assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+    assertThat(done.out())
+        .as("a script's restore is a move")
+        .containsSubsequence("this is a move", "add --copy", "add --move");
+    assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
     checkEveryNode(staging.keys().rootToken(), "test/large/0", 200);
 

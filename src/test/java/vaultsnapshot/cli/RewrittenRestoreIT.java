@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -163,7 +164,8 @@ final class RewrittenRestoreIT {
   void killedCommandLeavesEitherTheOldOrTheNewData() {
     try (LocalCluster target = LocalCluster.start(1)) {
       new BaoSetup(target.admin()).kv("present").write("data", VALUE);
-      for (String step : List.of("Backed up", "Restoring", "accepted")) {
+      for (String step :
+          List.of("Backed up", PauseTexts.stage(Stage.SENDING), PauseTexts.stage(Stage.APPLYING))) {
         CommandLineProcess.Running command =
             cli(target, Map.of())
                 .start(

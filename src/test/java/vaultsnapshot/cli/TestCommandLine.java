@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.recovery.restore.Stage;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 final class TestCommandLine {
@@ -37,6 +38,11 @@ final class TestCommandLine {
             action.run();
           }
         });
+  }
+
+  /** Runs an action on the command's thread whenever a restore reaches this stage. */
+  void when(Stage stage, Runnable action) {
+    when(PauseTexts.stage(stage), action);
   }
 
   /** Runs a command with these lines on standard input, and returns its exit code. */

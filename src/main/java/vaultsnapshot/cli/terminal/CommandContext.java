@@ -45,6 +45,16 @@ public record CommandContext(
     return new String(StandardInput.readText(in, expected), UTF_8).replaceAll("\\s", "");
   }
 
+  /** Asks a question, and returns whether the answer is yes. */
+  public boolean confirms(String question) throws IOException, InterruptedException {
+    return ask(question + " [y/N]\n", "yes or no").matches("(?i)y|yes");
+  }
+
+  /** Returns the same context with another standard input. */
+  public CommandContext with(InputStream input) {
+    return new CommandContext(variables, input, out, err, terminal, clock);
+  }
+
   /** Returns the namespace for secrets. It is empty for the root namespace. */
   public String namespace() {
     return VaultVariables.namespace(environment());

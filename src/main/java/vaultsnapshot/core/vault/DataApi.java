@@ -32,9 +32,19 @@ import vaultsnapshot.core.vault.login.VaultToken;
  *
  * @param namespace the namespace of all paths; empty for the root namespace
  */
-public record DataApi(RequestSender sender, URI node, VaultToken token, String namespace) {
+public record DataApi(
+    RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout) {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
+
+  DataApi(RequestSender sender, URI node, VaultToken token, String namespace) {
+    this(sender, node, token, namespace, TIMEOUT);
+  }
+
+  /** Returns the same calls with another time limit for each. */
+  public DataApi within(Duration limit) {
+    return new DataApi(sender, node, token, namespace, limit);
+  }
 
   /** Returns the response's {@code data}, or empty if Vault says that the path has none. */
   public Optional<JsonObject> read(String path) throws VaultException, InterruptedException {
@@ -58,6 +68,13 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
   /** Returns the names at a path that can be listed. */
   public List<String> list(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, "?list=true"))
+        .map(data -> Json.texts(data, "keys"))
+        .orElse(List.of());
+  }
+
+  /** Like {@link #list}, but also returns all names below these. Only OpenBao can do that. */
+  public List<String> scan(String path) throws VaultException, InterruptedException {
+    return read(request(VaultOperation.READ_SECRET, path, "?scan=true"))
         .map(data -> Json.texts(data, "keys"))
         .orElse(List.of());
   }
@@ -98,7 +115,7 @@ public record DataApi(RequestSender sender, URI node, VaultToken token, String n
   }
 
   private VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
-    return sender.until(Instant.now().plus(TIMEOUT)).send(node, request);
+    return sender.until(Instant.now().plus(timeout)).send(node, request);
   }
 
   private static void addValues(JsonElement data, List<Secret> values) {

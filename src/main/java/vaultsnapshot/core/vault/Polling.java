@@ -3,23 +3,27 @@ package vaultsnapshot.core.vault;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import vaultsnapshot.core.tasks.Pause;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.http.VaultException;
 
-/** Waits until a server is ready. */
-public final class Polling {
-  private static final Duration INTERVAL = Duration.ofMillis(200);
+/**
+ * Waits until a server is ready. Tests replace the clock and the pause, so that they don't wait.
+ */
+public record Polling(InstantSource clock, Pause pause) {
+  public static final Polling REAL_TIME = new Polling(InstantSource.system(), Thread::sleep);
 
-  private Polling() {}
+  private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /**
    * Returns whether the condition became true within the limit. Vault's errors mean "not yet",
    * because servers refuse requests while they start, elect a leader or apply a snapshot.
    */
-  public static boolean until(Duration limit, Task<Boolean> condition)
+  public boolean until(Duration limit, Task<Boolean> condition)
       throws IOException, InterruptedException {
-    Instant deadline = Instant.now().plus(limit);
-    while (Instant.now().isBefore(deadline)) {
+    Instant deadline = clock.instant().plus(limit);
+    while (clock.instant().isBefore(deadline)) {
       try {
         if (condition.run()) {
           return true;
@@ -27,7 +31,7 @@ public final class Polling {
       } catch (VaultException notReady) {
         // The next attempt asks again.
       }
-      Thread.sleep(INTERVAL);
+      pause.pause(INTERVAL);
     }
     return false;
   }

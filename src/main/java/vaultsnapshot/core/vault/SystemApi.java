@@ -17,6 +17,7 @@ import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
 
 /** Shows and changes a single server. These calls need no token. */
 public record SystemApi(RequestSender sender) {
@@ -24,6 +25,18 @@ public record SystemApi(RequestSender sender) {
   /** Reads whether a node is initialized and sealed. The node can be outside the cluster. */
   public SealStatus sealStatus(URI node) throws VaultException, InterruptedException {
     return new NodeStatusReader(sender).seal(node);
+  }
+
+  /** Returns whether a node is sealed, also if its data has another type of seal than itself. */
+  public boolean isSealed(URI node) throws VaultException, InterruptedException {
+    VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
+    // Only the server's words tell this error from others.
+    return (response.hasErrors() && response.body().contains("barrier seal type"))
+        || response
+            .requireSuccess()
+            .json()
+            .flatMap(status -> Json.flag(status, "sealed"))
+            .orElseThrow(() -> response.lacks("seal status"));
   }
 
   /** The keys of a new cluster. */

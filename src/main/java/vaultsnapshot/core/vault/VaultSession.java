@@ -6,7 +6,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import vaultsnapshot.core.archive.ArchiveVerifier;
@@ -33,6 +35,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault.until(deadline), node, token);
   }
 
+  /** Returns the same session with a deadline after this time. */
+  public VaultSession within(Duration limit) {
+    return until(Instant.now().plus(limit));
+  }
+
   /** Returns the same session at another node, which has become active since. */
   public VaultSession at(ActiveNode active) {
     return new VaultSession(vault, active, token);
@@ -52,9 +59,35 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   public Optional<JsonObject> read(VaultOperation operation)
       throws VaultException, InterruptedException {
     VaultResponse response = send(operation);
-    boolean refused =
-        response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
-    return refused ? Optional.empty() : Optional.of(response.requireData());
+    return isRefused(response) ? Optional.empty() : Optional.of(response.requireData());
+  }
+
+  /**
+   * Returns the method and path of each request that the node is working on, by its ID. Returns
+   * nothing before Vault 1.10, or if the token may not see them.
+   */
+  public Optional<Map<String, String>> runningRequests()
+      throws VaultException, InterruptedException {
+    VaultResponse response = send(VaultOperation.RUNNING_REQUESTS);
+    if (isRefused(response)) {
+      return Optional.empty();
+    }
+    JsonObject all =
+        response.requireSuccess().json().orElseThrow(() -> response.lacks("JSON object"));
+    Map<String, String> requests = new HashMap<>();
+    for (String id : all.keySet()) {
+      JsonObject request = Json.objectOrEmpty(all, id);
+      requests.put(
+          id,
+          Json.text(request, "request_method").orElse("")
+              + " "
+              + Json.text(request, "request_path").orElse("").replaceFirst("^/v1/", ""));
+    }
+    return Optional.of(requests);
+  }
+
+  private static boolean isRefused(VaultResponse response) {
+    return response.hasErrors() && response.status() / 100 == 4 && response.status() != 429;
   }
 
   /**

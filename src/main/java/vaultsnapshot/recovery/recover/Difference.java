@@ -9,8 +9,8 @@ import java.util.List;
  * @param present identifies the present value, so that a later change is noticed
  * @param remarks what changes, or what to know before; for {@link State#FINAL}, why
  */
-record Difference(State state, int present, List<String> remarks) {
-  enum State {
+public record Difference(State state, int present, List<String> remarks) {
+  public enum State {
     /** Vault doesn't have the item. */
     MISSING,
 
@@ -37,10 +37,5 @@ record Difference(State state, int present, List<String> remarks) {
   /** Returns the difference of settings, of which {@code changes} names those that differ. */
   static Difference ofSettings(List<String> changes) {
     return changes.isEmpty() ? SAME : new Difference(State.DIFFERENT, 0, changes);
-  }
-
-  /** Returns the item's line in the plan. */
-  String describe(String path) {
-    return remarks.isEmpty() ? path : path + ": " + String.join(", ", remarks);
   }
 }

@@ -69,9 +69,11 @@ final class LiveSecret {
       end.ifPresent(changes::add);
       return Difference.ofSettings(changes);
     }
-    Optional<Advice> advice = named ? versionOf(wanted).flatMap(this::adviceFor) : Optional.empty();
+    // These commands leave the settings as they are.
+    Optional<String> advice =
+        named && changes.isEmpty() ? versionOf(wanted).flatMap(this::adviceFor) : Optional.empty();
     if (advice.isPresent()) {
-      return Difference.because(advice.get().text());
+      return Difference.because(advice.get());
     }
     newVersionsEnd(wanted).ifPresent(changes::add);
     long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
@@ -177,48 +179,38 @@ final class LiveSecret {
 
   /**
    * Returns how to bring back the version that was the newest at {@code time}, if Vault still has
-   * it. This needs no snapshot.
+   * it. This needs no snapshot. Only a snapshot can show that nothing differs, because the settings
+   * have no versions.
    *
    * @param version the version that the user wants instead of the newest
    */
-  Optional<Advice> adviceFor(Instant time, Optional<Long> version) {
+  Optional<String> adviceFor(Instant time, Optional<Long> version) {
     return version
         .or(() -> versions.newestAt(time))
         .filter(number -> versions.existedAt(number, time))
-        .flatMap(this::adviceFor)
-        // The custom metadata has no versions, so only the snapshot shows whether it was changed.
-        .filter(advice -> !advice.isUnchanged() || !wasChangedAfter(time));
+        .flatMap(this::adviceFor);
   }
 
-  private boolean wasChangedAfter(Instant time) {
-    return metadata
-        .flatMap(all -> Json.text(all, "updated_time"))
-        .filter(updated -> Instant.parse(updated).isAfter(time))
-        .isPresent();
-  }
-
-  /** Returns how to make a version current that Vault still has, or nothing if it is destroyed. */
-  private Optional<Advice> adviceFor(long version) {
+  /** Returns how to make a version current that Vault still has, if it isn't. */
+  private Optional<String> adviceFor(long version) {
     if (versions.isDestroyed(version)) {
       return Optional.empty();
     }
     boolean undelete = versions.isDeleted(version);
     boolean rollback = version != versions.current();
     if (!undelete && !rollback) {
-      return Optional.of(Advice.UNCHANGED);
+      return Optional.empty();
     }
     if (deletion(metadata.orElse(NEW_METADATA), engineConfig).isPresent()) {
       // Vault would delete the version again, and its commands don't say so.
       return Optional.empty();
     }
     return Optional.of(
-        new Advice(
-            "Vault still has version %s, which has this value. Nothing was changed. To make it current, run:%s%s"
-                .formatted(
-                    version,
-                    undelete ? "\nvault kv undelete -versions=" + version + " " + quotedPath() : "",
-                    rollback ? "\nvault kv rollback -version=" + version + " " + quotedPath() : ""),
-            false));
+        "Vault still has version %s, which has this value. Nothing was changed. To make it current, run:%s%s"
+            .formatted(
+                version,
+                undelete ? "\nvault kv undelete -versions=" + version + " " + quotedPath() : "",
+                rollback ? "\nvault kv rollback -version=" + version + " " + quotedPath() : ""));
   }
 
   /** Writes the value, and in KV v2 also the settings. Fails if the secret has changed. */

@@ -19,11 +19,11 @@ import vaultsnapshot.recovery.contents.Mount;
  *
  * @param path where to enable it again, with a slash at its end
  */
-record MissingEngine(DataApi api, Mount engine, String path) {
+public record MissingEngine(DataApi api, Mount engine, String path) {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
   /** Returns the command that enables it. */
-  String command() {
+  public String command() {
     List<String> options = new ArrayList<>();
     options.add("-path=" + Printable.shellWord(path.replaceFirst("/$", "")));
     version().ifPresent(number -> options.add("-version=" + number));
@@ -57,7 +57,7 @@ record MissingEngine(DataApi api, Mount engine, String path) {
     flags().forEach(flag -> body.addProperty(flag, true));
     api.write("sys/mounts/" + path.replaceFirst("/$", ""), body);
     // A standby of OpenBao learns of it a moment later.
-    Polling.until(UPGRADE_LIMIT, () -> LiveEngine.find(api, path).isPresent());
+    Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> LiveEngine.find(api, path).isPresent());
     if (version().equals(Optional.of("2"))) {
       awaitUpgrade();
     }
@@ -65,7 +65,7 @@ record MissingEngine(DataApi api, Mount engine, String path) {
 
   /** A new KV v2 engine refuses all requests for a moment. */
   private void awaitUpgrade() throws IOException, InterruptedException {
-    if (!Polling.until(UPGRADE_LIMIT, () -> api.read(path + "config").isPresent())) {
+    if (!Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> api.read(path + "config").isPresent())) {
       // This request fails with Vault's reason.
       api.read(path + "config");
     }

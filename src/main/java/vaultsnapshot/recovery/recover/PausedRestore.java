@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
@@ -10,217 +9,216 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.vault.RaftApi;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.contents.rewrite.MountMerge;
+import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Restore;
-import vaultsnapshot.recovery.restore.TargetCluster;
+import vaultsnapshot.recovery.restore.Stage;
 
 /**
- * Pauses the clients, takes a snapshot, adds lost mounts to it, and restores it.
+ * Pauses the clients, takes a snapshot, adds lost data to it, and restores it.
  *
  * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
- * Vault ignores a snapshot without the checksums at its end. So the end is only sent if the Raft
- * index shows no other write.
+ * Vault ignores a snapshot without the checksums at its end. So the end is only sent if no request
+ * is running, and the Raft index shows no other write.
  */
 public final class PausedRestore {
   private static final int ATTEMPTS = 3;
-
-  /** Requests that began before the pause end in this time. */
-  private static final Duration SETTLING = Duration.ofSeconds(1);
 
   /** A node that has received a whole snapshot stops answering its clients in this time. */
   private static final Duration RESTORE_START = Duration.ofSeconds(5);
 
   private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
   private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
 
+  /**
+   * After Ctrl-C, the process ends in 25 s, and must say before that whether clients are paused.
+   */
+  private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
+
   private final VaultSession cluster;
-  private final TargetCluster target;
-  private final ClientPause pause;
-  private final Path temporaryFolder;
-  private final boolean mayLoseWrites;
-  private final Consumer<String> report;
-  private Restore.Effect effect = Restore.Effect.UNCHANGED;
+  private final PausePlan plan;
+  private final PauseListener listener;
+  private final Polling time;
+  private Effect effect = Effect.UNCHANGED;
 
-  /** Volatile, because the HTTP client reads the snapshot on another thread. */
-  private volatile long otherWrites;
+  /** The last look at the cluster. Volatile, because the HTTP client has a thread of its own. */
+  private volatile Activity activity = new Activity(0, List.of());
 
-  /**
-   * Reads the rate limits, and changes nothing. Call it before you take the snapshot from which
-   * {@link MountMerge} copies them.
-   *
-   * @param mayLoseWrites whether the last attempt goes on although the cluster has written
-   * @param report receives lines for the user
-   */
-  public PausedRestore(
-      VaultSession cluster,
-      TargetCluster target,
-      Path temporaryFolder,
-      boolean mayLoseWrites,
-      Consumer<String> report)
-      throws IOException, InterruptedException {
-    this.cluster = cluster;
-    this.target = target;
-    this.temporaryFolder = temporaryFolder;
-    this.mayLoseWrites = mayLoseWrites;
-    this.report = report;
-
-    pause = new ClientPause(cluster.data(""));
-    pause.checkToken(cluster);
-  }
-
-  /** Returns the effect on the cluster's data so far. */
-  public Restore.Effect effect() {
-    return effect;
+  /** What the cluster has done since the snapshot. */
+  private record Activity(long writes, List<String> requests) {
+    boolean isQuiet() {
+      return writes == 0 && requests.isEmpty();
+    }
   }
 
   /**
-   * Brings the mounts back. The pause ends in each case in which the cluster can be reached.
+   * What the user chooses.
    *
-   * @param keys any recent snapshot of the cluster
+   * @param user who runs the command, for others who find the pause
    * @param backup an existing file, which gets the data from just before the restore
+   * @param mayLoseWrites whether the last attempt goes on although the cluster has written
    */
-  public void run(MountMerge merge, OpenSnapshot keys, Path backup)
-      throws IOException, InterruptedException {
-    pause.checkToken(cluster);
-    pause.requireCurrent(cluster.data(""));
-    report.accept(
-        "Pausing the clients. If this command is killed, end the pause in the root namespace with:\n"
-            + pause.endCommands(target.program()));
-    boolean applied = false;
-    try {
-      pause.begin(cluster.data(""));
-      for (int attempt = 1;
-          !send(merge, keys, backup, mayLoseWrites && attempt == ATTEMPTS);
-          attempt++) {
-        if (attempt == ATTEMPTS) {
-          throw new ExplainedException(
-              "The cluster kept writing during the pause, for example because leases expired or new clients connected. Try again at a quieter time, or add --allow-lost-writes.");
-        }
-        report.accept("The cluster has written during the pause. Taking another snapshot.");
-      }
-      if (otherWrites > 0) {
-        report.accept("Writes during the pause that are lost: " + otherWrites);
-      }
+  public record Options(String user, Path backup, Path temporaryFolder, boolean mayLoseWrites) {}
 
-      applied = true;
-    } finally {
-      endPause(applied || effect == Restore.Effect.UNCHANGED ? Duration.ZERO : RESTORE_START);
+  public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
+    this.cluster = cluster;
+    this.plan = plan;
+    this.listener = listener;
+    this.time = time;
+  }
+
+  /** Does what the plan says. The pause ends in each case in which a node can be reached. */
+  public PauseResult run(Options options) {
+    try {
+      checkCluster();
+    } catch (IOException | InterruptedException failure) {
+      return new PauseResult(effect, Optional.of(failure), PauseState.NONE, 0, List.of());
+    }
+    Instant since = time.clock().instant();
+    ClientPause pause =
+        ClientPause.of(
+            plan.limits(), "%s (token '%s')".formatted(options.user(), plan.tokenName()), since);
+    Runnable tick = () -> listener.pausedFor(Duration.between(since, time.clock().instant()));
+    Polling polling =
+        new Polling(
+            time.clock(),
+            duration -> {
+              tick.run();
+              time.pause().pause(duration);
+            });
+    Optional<Exception> failure = Optional.empty();
+    try {
+      listener.reached(Stage.PAUSING);
+      pause.begin(cluster.data("").within(ANSWER_LIMIT));
+      sendUntilQuiet(pause, options, polling, tick);
+    } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
+      failure = Optional.of(new InterruptedException());
+    } catch (IOException | InterruptedException | RuntimeException first) {
+      failure = Optional.of(first);
+    }
+    PauseState end = endPause(pause, failure, polling);
+    return new PauseResult(effect, failure, end, activity.writes(), activity.requests());
+  }
+
+  /** Time has passed while the user read the plan. */
+  private void checkCluster() throws IOException, InterruptedException {
+    // Clients needn't be paused to find a request that never ends.
+    new RunningRequests(cluster, time).awaitEnd(listener::waitsFor);
+    ClientPause.requireNone(cluster.data(""));
+    ClientPause.checkToken(cluster, plan.limits());
+    if (!RateLimits.read(cluster.data("")).equals(plan.limits())) {
+      throw new ExplainedException(
+          "The rate limits have changed since you started. Run the command again.");
     }
   }
 
-  /** Returns false if it has changed nothing, because a write would have been lost. */
-  private boolean send(MountMerge merge, OpenSnapshot keys, Path backup, boolean despiteWrites)
+  private void sendUntilQuiet(ClientPause pause, Options options, Polling polling, Runnable tick)
       throws IOException, InterruptedException {
-    Thread.sleep(SETTLING);
-    // Each attempt needs a new mark, because its snapshot contains the previous one.
-    Restore restore = new Restore(cluster, target, report);
-    try (StagedFile merged = StagedFile.createIn(temporaryFolder)) {
-      long raftIndex = takeSnapshot(merge, keys, backup, merged);
-      restore.apply(
-          () -> new CheckedUpload(merged, raftIndex, despiteWrites), merged.sizeBytes(), false);
-      restore.requireActiveNode();
-      return true;
-    } catch (OtherWriteException refused) {
-      return false;
-    } catch (ClosedByInterruptException interrupted) {
-      throw new InterruptedException();
-    } finally {
-      effect = restore.effect();
+    RunningRequests requests = new RunningRequests(cluster, polling);
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      if (attempt > 1) {
+        listener.reached(Stage.REPEATING);
+      }
+      requests.awaitEnd(listener::waitsFor);
+      boolean despiteWrites = options.mayLoseWrites() && attempt == ATTEMPTS;
+      // Each attempt needs a new mark, because its snapshot contains the previous one.
+      Restore restore = new Restore(cluster, plan.target(), listener::reached, polling);
+      try (StagedFile merged = StagedFile.createIn(options.temporaryFolder())) {
+        long raftIndex = takeSnapshot(options, merged, tick);
+        if (!pause.isStored(cluster.data("").within(ANSWER_LIMIT))) {
+          throw new ExplainedException("Another command has ended the pause. Run this one again.");
+        }
+        Step lastLook = () -> requireQuiet(requests, raftIndex, despiteWrites);
+        restore.apply(() -> new HeldBackEnd(merged, tick, lastLook), merged.sizeBytes(), false);
+        restore.requireActiveNode();
+        return;
+      } catch (NotQuietException refused) {
+        // The next attempt has a newer snapshot.
+      } finally {
+        effect = restore.effect();
+      }
     }
+    throw new ExplainedException(
+        "The cluster kept writing during the pause, for example because leases expired or new clients connected. Try again at a quieter time, or add --allow-lost-writes.");
   }
 
   /**
    * Writes the backup and the merged snapshot. Returns the last write that they certainly contain.
    */
-  private long takeSnapshot(MountMerge merge, OpenSnapshot keys, Path backup, StagedFile merged)
+  private long takeSnapshot(Options options, StagedFile merged, Runnable tick)
       throws IOException, InterruptedException {
-    try (StagedFile fresh = StagedFile.createIn(temporaryFolder)) {
-      VaultSession limited = cluster.until(Instant.now().plus(DOWNLOAD_LIMIT));
-      long raftIndex = limited.downloadTo(fresh, _ -> {}).meta().index();
-      try (OpenSnapshot paused = new SealedSnapshot(fresh::open).unsealWith(keys);
-          FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
-        merge.writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
+    try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
+      long raftIndex =
+          cluster.within(DOWNLOAD_LIMIT).downloadTo(fresh, _ -> tick.run()).meta().index();
+      SealedSnapshot sealed =
+          new SealedSnapshot(() -> new ProgressInputStream(fresh.open(), _ -> tick.run()));
+      try (OpenSnapshot paused = sealed.unsealWith(plan.keys());
+          FileChannel file = FileChannel.open(options.backup(), StandardOpenOption.WRITE)) {
+        plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
         file.force(true);
-        merge.writeMerged(paused, merged, merged::open);
+        plan.merge().writeMerged(paused, merged, merged::open);
       }
       return raftIndex;
     }
   }
 
+  /** The requests come first, so that the index shows the writes of all that have ended. */
+  private void requireQuiet(RunningRequests requests, long snapshotIndex, boolean despiteWrites)
+      throws IOException, InterruptedException {
+    List<String> running = requests.working();
+    long index =
+        cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node()).raftAppliedIndex();
+    // One write is the mark by which Restore notices that the snapshot was applied.
+    activity = new Activity(index - snapshotIndex - 1, running);
+    if (!activity.isQuiet() && !despiteWrites) {
+      throw new NotQuietException();
+    }
+  }
+
   /** Goes on after Ctrl-C, a lost connection and an election. */
-  private void endPause(Duration delay) throws ExplainedException {
-    Instant limit = Instant.now().plus(RECONNECT_LIMIT);
-    for (Duration wait = delay; true; ) {
+  private PauseState endPause(ClientPause pause, Optional<Exception> failure, Polling polling) {
+    boolean interrupted =
+        Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
+    listener.reached(interrupted ? Stage.ENDING_PAUSE_FIRST : Stage.ENDING_PAUSE);
+    Instant limit = time.clock().instant().plus(interrupted ? INTERRUPTED_LIMIT : RECONNECT_LIMIT);
+    // A restore that hasn't begun yet would undo the end of the pause.
+    Duration wait =
+        effect == Effect.UNCHANGED || effect == Effect.APPLIED ? Duration.ZERO : RESTORE_START;
+    boolean reported = false;
+    while (time.clock().instant().isBefore(limit)) {
       try {
-        Thread.sleep(wait);
-        ActiveNode active = cluster.vault().findActiveNode(target.addresses());
-        pause.end(cluster.at(active).data(""));
-        report.accept("The pause has ended.");
-        return;
-      } catch (InterruptedException interrupted) {
-        report.accept("Ending the pause first.");
-      } catch (VaultException failure) {
-        if (Instant.now().isAfter(limit)) {
-          throw new ExplainedException(
-              "The clients may still be paused: %s\nTo end the pause, run:\n%s"
-                  .formatted(failure.getMessage(), pause.endCommands(target.program())),
-              failure);
+        polling.pause().pause(wait);
+        ActiveNode active =
+            cluster.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
+        return PauseState.afterEnding(pause, cluster.at(active).data("").within(ANSWER_LIMIT));
+      } catch (InterruptedException again) {
+        listener.reached(Stage.ENDING_PAUSE_FIRST);
+        limit = time.clock().instant().plus(INTERRUPTED_LIMIT);
+      } catch (IOException reason) {
+        if (!reported) {
+          listener.cannotEndYet(failure, reason);
         }
-        report.accept("The pause can't be ended yet. Trying again: " + failure.getMessage());
-        wait = Duration.ofSeconds(3);
+        reported = true;
+        wait = Duration.ofSeconds(1);
       }
     }
+    return PauseState.UNKNOWN;
   }
 
-  /** Counts the cluster's writes before it returns the end of the archive. */
-  private final class CheckedUpload extends BulkReadInputStream {
-
-    private final InputStream in;
-    private final long snapshotIndex;
-    private final boolean despiteWrites;
-    private long left;
-
-    CheckedUpload(StagedFile file, long snapshotIndex, boolean despiteWrites) throws IOException {
-      this.in = file.open();
-      this.left = file.sizeBytes();
-      this.snapshotIndex = snapshotIndex;
-      this.despiteWrites = despiteWrites;
-    }
-
-    @Override
-    public int read(byte[] buffer, int offset, int length) throws IOException {
-      if (left <= RaftApi.END_BYTES) {
-        checkWrites();
-      }
-      long allowed = left > RaftApi.END_BYTES ? left - RaftApi.END_BYTES : length;
-      int count = in.read(buffer, offset, (int) Math.min(allowed, length));
-      left -= Math.max(count, 0);
-      return count;
-    }
-
-    private void checkWrites() throws IOException {
-      try {
-        long index = cluster.vault().refreshRaftIndex(cluster.node()).raftAppliedIndex();
-        // One write is the mark by which Restore notices that the snapshot was applied.
-        otherWrites = index - snapshotIndex - 1;
-      } catch (InterruptedException interrupted) {
-        throw new InterruptedIOException("Interrupted.");
-      }
-      if (otherWrites != 0 && !despiteWrites) {
-        throw new OtherWriteException();
-      }
-    }
-  }
-
-  private static final class OtherWriteException extends IOException {}
+  private static final class NotQuietException extends IOException {}
 }

@@ -42,7 +42,7 @@ public record RecoveryRequest(
    * Returns how to bring back a secret's value at {@code time} without a snapshot, if Vault still
    * has it.
    */
-  public Optional<Advice> adviceFor(Instant time) throws IOException, InterruptedException {
+  public Optional<String> adviceFor(Instant time) throws IOException, InterruptedException {
     Selection selection = selections.getFirst();
     String path = selection.path();
     if (whole
@@ -60,26 +60,32 @@ public record RecoveryRequest(
         : Optional.empty();
   }
 
+  /** Fails if Vault doesn't answer at all, so that thousands of requests needn't time out. */
+  void stopInOutage(ExplainedException failure) throws IOException, InterruptedException {
+    if (failure.canRetry()) {
+      api.read("auth/token/lookup-self");
+    }
+  }
+
   /**
-   * Compares the snapshot with the live cluster.
+   * Compares the snapshot with the live cluster, and changes nothing.
    *
    * @param compared receives the number of compared items
    */
-  public Recovery compare(Namespace snapshot, IntConsumer compared)
+  public RecoveryPlan plan(Namespace snapshot, IntConsumer compared)
       throws IOException, InterruptedException {
-    Recovery recovery =
-        new Recovery(excluded, overwrite, () -> api.read("auth/token/lookup-self"), compared);
+    RecoveryPlanner planner = new RecoveryPlanner(this, compared);
     for (Selection selection : selections) {
       try {
-        compare(recovery, snapshot, selection);
+        compare(planner, snapshot, selection);
       } catch (MissingFromSnapshotException missing) {
-        recovery.addAbsent(selection, missing.getMessage());
+        planner.addAbsent(selection, missing.getMessage());
       }
     }
-    return recovery;
+    return planner.plan();
   }
 
-  private void compare(Recovery recovery, Namespace snapshot, Selection typed)
+  private void compare(RecoveryPlanner planner, Namespace snapshot, Selection typed)
       throws IOException, InterruptedException {
     Mount engine =
         snapshot
@@ -91,7 +97,7 @@ public record RecoveryRequest(
     Items.Reader reader = Items.readerFor(this, snapshot, engine);
     if (whole || reader == null) {
       requireWholeMount(snapshot, engine, typed);
-      recovery.addWholeMount(engine);
+      planner.addWholeMount(engine);
       return;
     }
     boolean isEngine = typed.asFolder().path().equals(engine.path());
@@ -104,25 +110,25 @@ public record RecoveryRequest(
     Items items = reader.read(selection, live);
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
-      recovery.addEngine(new MissingEngine(api, engine, live.path()));
+      planner.addEngine(new MissingEngine(api, engine, live.path()));
     }
     boolean isReplaced =
         live.path().equals(engine.path()) && !live.uuid().equals(Optional.of(engine.uuid()));
     if ((isReplaced || !live.exists()) && !items.lostWithEngine().isEmpty()) {
-      recovery.addLoss(live.path(), items.lostWithEngine());
+      planner.addLoss(live.path(), items.lostWithEngine());
     }
     List<Item> settings =
         isEngine || !live.exists()
             ? List.of(new EngineSettings(api, engine, items.settings()).item())
             : List.of();
     try {
-      recovery.add(selection, settings, items);
+      planner.add(selection, settings, items);
     } catch (MissingFromSnapshotException missing) {
       if (isEngine || selection.equals(selection.stripped())) {
         throw missing;
       }
       try {
-        compare(recovery, snapshot, selection.stripped());
+        compare(planner, snapshot, selection.stripped());
       } catch (ExplainedException noSingleItem) {
         throw missing;
       }

@@ -9,8 +9,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.restore.PluginCatalog;
 
 /** Makes sure that an engine or login method works after the restore that brings it back. */
 public final class RestoredMount {

@@ -6,7 +6,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
 
 /** Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens. */
-public record PlainRestore(RestorePlan plan, Task<InputStream> snapshot, long sizeBytes)
+public record PlainRestore(ClusterComparison comparison, Task<InputStream> snapshot, long sizeBytes)
     implements Replacement {
   @Override
   public RewriteReport report() {
@@ -15,8 +15,8 @@ public record PlainRestore(RestorePlan plan, Task<InputStream> snapshot, long si
 
   @Override
   public void run(Restore restore) throws IOException, InterruptedException {
-    restore.apply(snapshot, sizeBytes, plan.newCluster());
-    if (!plan.mayEndSealed()) {
+    restore.apply(snapshot, sizeBytes, comparison.newCluster());
+    if (!comparison.mayEndSealed()) {
       restore.requireActiveNode();
     }
   }

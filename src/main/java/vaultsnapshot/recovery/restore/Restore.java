@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -15,20 +16,19 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.RaftApi;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /** Replaces all data of a cluster with a snapshot. It sends the snapshot once, without retries. */
 public final class Restore {
   /** OpenBao 2.7 needs up to 23 s to apply a small snapshot. */
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
-
-  /** A part of the error in the seal status if the restored data has another type of seal. */
-  private static final String OTHER_SEAL = "barrier seal type";
 
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
 
@@ -40,7 +40,8 @@ public final class Restore {
 
   private final VaultSession cluster;
   private final TargetCluster target;
-  private final Consumer<String> progress;
+  private final Consumer<Stage> progress;
+  private final Polling polling;
 
   /** Written to Vault before the restore. When it is gone, the snapshot was applied. */
   private final String mark = UUID.randomUUID().toString();
@@ -53,37 +54,25 @@ public final class Restore {
   /** The nodes that have read all restored data again since they were sealed. */
   private final Set<URI> unsealed = new HashSet<>();
 
-  /**
-   * Prepares the restore and changes nothing.
-   *
-   * @param progress receives a message before each long step
-   */
-  public Restore(VaultSession cluster, TargetCluster target, Consumer<String> progress) {
+  /** The own address of the node that gets the snapshot, unless its listener hides that. */
+  private Optional<String> receiver = Optional.empty();
+
+  /** The node that is active, as far as it is known. */
+  private ActiveNode active;
+
+  /** Prepares the restore and changes nothing. */
+  public Restore(
+      VaultSession cluster, TargetCluster target, Consumer<Stage> progress, Polling polling) {
     this.cluster = cluster;
     this.target = target;
     this.progress = progress;
+    this.polling = polling;
+    this.active = cluster.node();
   }
 
-  /** What a restore did to the cluster's data. */
-  public enum Effect {
-    UNCHANGED("The cluster was not changed."),
-    UNCLEAR(
-        "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's"
-            + " log before you run the command again."),
-    CHANGED(
-        "The node accepted the snapshot and replaces the cluster's data. The node's log shows when"
-            + " this is done.");
-
-    private final String message;
-
-    Effect(String message) {
-      this.message = message;
-    }
-
-    /** Returns a message for the user. */
-    public String message() {
-      return message;
-    }
+  /** Returns the session with the node that was active last. */
+  public VaultSession session() {
+    return cluster.at(active);
   }
 
   /** Returns the effect so far. You can call this after a failure too. */
@@ -102,7 +91,7 @@ public final class Restore {
    * restored keys for the traffic between nodes, and can't reach a node with the previous ones.
    */
   public List<URI> nodesToRestart() {
-    return target.addresses().size() == 1
+    return target.standbys().isEmpty()
         ? List.of()
         : target.addresses().stream().filter(node -> !unsealed.contains(node)).toList();
   }
@@ -119,18 +108,19 @@ public final class Restore {
     // Without the right keys, a Shamir node can't say whether the mark exists.
     boolean marked = !(force && target.seal().isShamir());
     try (InputStream archive = snapshot.run()) {
-      progress.accept("Restoring. Don't interrupt this.");
+      progress.accept(Stage.SENDING);
       // While the user read the plan, a load balancer may have closed the connection, and the
       // next one could lead to a standby.
       cluster.vault().refreshRaftIndex(cluster.node());
+      receiver = leaderAddress();
       if (marked) {
         cluster.raft().mark(mark);
       }
       send(archive, sizeBytes, force);
     }
-    progress.accept("The node accepted the snapshot. Waiting until it has applied it.");
-    Instant latestStart = Instant.now().plus(START_TIMEOUT);
-    if (!Polling.until(COMPLETION_TIMEOUT, () -> hasFinished(marked, latestStart))) {
+    progress.accept(Stage.APPLYING);
+    Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
+    if (!polling.until(COMPLETION_TIMEOUT, () -> hasFinished(marked, latestStart))) {
       effect = Effect.UNCLEAR;
       throw new ExplainedException(
           "The node accepted the snapshot but didn't apply it within %s minutes. Check the node's log."
@@ -150,51 +140,81 @@ public final class Restore {
             });
     try {
       cluster.raft().restore(tracked, sizeBytes, force);
-      effect = Effect.CHANGED;
+      effect = Effect.ACCEPTED;
     } catch (VaultException refused) {
       effect = Effect.UNCHANGED;
       throw refused;
     }
   }
 
+  /** Watches the whole cluster, because the node can fail, and another one take over. */
   private boolean hasFinished(boolean marked, Instant latestStart)
       throws IOException, InterruptedException {
-    boolean late = Instant.now().isAfter(latestStart);
-    boolean replaced =
-        marked && !isSealed(cluster.node().address()) && !check().raft().isMarked(mark);
-    // The node can seal itself while the request for the mark waits.
-    sealedItself = isSealed(cluster.node().address());
-    if (late && marked && !sealedItself && !replaced) {
-      requireMarkGone();
+    boolean late = polling.clock().instant().isAfter(latestStart);
+    try {
+      boolean replaced =
+          marked && !isSealed(cluster.node().address()) && !check().raft().isMarked(mark);
+      // The node can seal itself while the request for the mark waits.
+      sealedItself = isSealed(cluster.node().address());
+      if (replaced && !sealedItself) {
+        effect = Effect.APPLIED;
+      }
+      if (sealedItself || replaced || !marked) {
+        return sealedItself || replaced;
+      }
+    } catch (VaultException silent) {
+      if (!marked || target.standbys().isEmpty()) {
+        throw silent;
+      }
     }
-    return sealedItself || replaced;
+    return activeNodeHasNewData(late);
   }
 
-  /** With auto-unseal, a node that fails can be active again before any check sees it sealed. */
-  private void requireMarkGone() throws IOException, InterruptedException {
+  /**
+   * Returns false if the node that took the snapshot may not have begun yet.
+   *
+   * @throws VaultException if no node is active now
+   * @throws ExplainedException if the cluster keeps its old data
+   */
+  private boolean activeNodeHasNewData(boolean late) throws IOException, InterruptedException {
     // Behind a load balancer, the last answer can be that of a standby.
-    if (check().at(check().vault().findActiveNode()).raft().isMarked(mark)) {
-      effect = Effect.UNCLEAR;
+    active = check().vault().findActiveNode(target.addresses());
+    if (!check().at(active).raft().isMarked(mark)) {
+      effect = Effect.APPLIED;
+      return true;
+    }
+    Optional<String> other =
+        leaderAddress().filter(now -> receiver.isPresent() && !now.equals(receiver.get()));
+    if (other.isPresent()) {
+      effect = Effect.UNCHANGED;
       throw new ExplainedException(
-          "%s accepted the snapshot, but the cluster still answers with its old data. The node's log says why, for example a full disk."
+          "%s couldn't apply the snapshot. Its log says why, for example 'no space left on device'. The cluster still has its old data, and %s is active now. Fix the cause, restart and unseal the failed node, and run the command again."
+              .formatted(target.address(), Printable.line(other.get())));
+    }
+    // With auto-unseal, a node that fails can be active again before any check sees it sealed.
+    if (late) {
+      effect = sealedItself ? Effect.UNCHANGED : Effect.UNCLEAR;
+      throw new ExplainedException(
+          "%s accepted the snapshot, but the cluster still answers with its old data. The node's log says why, for example 'no space left on device'."
               .formatted(target.address()));
     }
+    return false;
+  }
+
+  /**
+   * Returns the active node's own address, which also shows through a load balancer which it is.
+   */
+  private Optional<String> leaderAddress() throws VaultException, InterruptedException {
+    return check().vault().system().leaderAddress(active.address());
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {
-    try {
-      return check().vault().system().sealStatus(node).sealed();
-    } catch (VaultException failure) {
-      if (failure.getMessage().contains(OTHER_SEAL)) {
-        return true;
-      }
-      throw failure;
-    }
+    return check().vault().system().isSealed(node);
   }
 
   /** Returns the session for one check. Nodes don't answer while they apply the snapshot. */
   private VaultSession check() {
-    return cluster.until(Instant.now().plus(CHECK_TIMEOUT));
+    return cluster.within(CHECK_TIMEOUT);
   }
 
   /**
@@ -209,12 +229,11 @@ public final class Restore {
     for (URI address : target.addresses()) {
       URI node = address.equals(target.address()) ? cluster.node().address() : address;
       if (cluster.vault().isTrusted(node)
-          && Polling.until(CHECK_TIMEOUT.multipliedBy(4), () -> unseal(node, keys))) {
+          && polling.until(CHECK_TIMEOUT.multipliedBy(4), () -> unseal(node, keys))) {
         unsealed.add(address);
       }
     }
-    if (!hasNewData(
-        "%s couldn't apply the snapshot, and the cluster still has its old data. The node's log says why, for example 'no space left on device'.")) {
+    if (!polling.until(ELECTION_TIMEOUT, () -> activeNodeHasNewData(true))) {
       throw new ExplainedException(
           "%s took the snapshot, but no node is active yet. Restart the nodes, and unseal them with the cluster's own keys. If that doesn't help, their logs say why, for example an audit device that can't write its file."
               .formatted(target.address()));
@@ -241,33 +260,12 @@ public final class Restore {
       return;
     }
     effect = Effect.UNCLEAR;
-    if (target.addresses().size() > 1
-        && hasNewData(
-            "%s couldn't apply the snapshot and sealed itself. Its log says why, for example 'no space left on device'. The cluster still has its old data, and %s is active now. Fix the cause, restart and unseal the sealed node, and run the command again.")) {
+    if (!target.standbys().isEmpty()
+        && polling.until(ELECTION_TIMEOUT, () -> activeNodeHasNewData(true))) {
       return;
     }
     throw new ExplainedException(
         "%s sealed itself while it applied the snapshot, and no other node is active. Its log says why, for example a full disk, a lost leadership, or an audit device that can't write its file. Fix the cause, restart and unseal all nodes, and check the data."
             .formatted(target.address()));
-  }
-
-  /**
-   * Waits for an active node, and returns whether there is one.
-   *
-   * @param oldData the error if the cluster still has its old data. It gets the addresses of the
-   *     node that took the snapshot and of the active one
-   */
-  private boolean hasNewData(String oldData) throws IOException, InterruptedException {
-    return Polling.until(
-        ELECTION_TIMEOUT,
-        () -> {
-          ActiveNode active = check().vault().findActiveNode(target.addresses());
-          if (check().at(active).raft().isMarked(mark)) {
-            effect = Effect.UNCHANGED;
-            throw new ExplainedException(oldData.formatted(target.address(), active.address()));
-          }
-          effect = Effect.CHANGED;
-          return true;
-        });
   }
 }

@@ -1,112 +1,53 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
-import java.util.Collections;
-import java.util.Optional;
-import vaultsnapshot.core.archive.SnapshotMeta;
-import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.SnapshotOrigin;
+import java.util.List;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.SealableNamespace;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
- * Compares a snapshot with the cluster whose data it will replace.
+ * What {@code restore} will do. Computing it changes nothing.
  *
- * @param clusterId the ID of the snapshot's cluster; a file doesn't show it
- * @param newCluster whether the target is a new node that has other keys than the snapshot
+ * @param sealable the namespaces whose children won't answer afterwards
  */
 public record RestorePlan(
-    TargetCluster target,
-    Optional<String> clusterId,
-    SnapshotMeta meta,
-    SnapshotOrigin origin,
-    boolean newCluster) {
-  /** Where a snapshot was taken. */
-  public enum Source {
-    TARGET,
-    /** The target has the same data, but other nodes. Either can be a copy of the other. */
-    OTHER_NODES,
-    OTHER_CLUSTER
+    ClusterComparison comparison,
+    OldCluster oldCluster,
+    Replacement replacement,
+    List<SealableNamespace> sealable) {
+  /** Asks the cluster for the rest of the plan. */
+  public static RestorePlan of(
+      VaultSession cluster,
+      ClusterComparison comparison,
+      OldCluster oldCluster,
+      Replacement replacement)
+      throws IOException, InterruptedException {
+    // The namespaces of another cluster's snapshot arrive sealed, and unsealing loads their
+    // children.
+    List<SealableNamespace> sealable =
+        comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
+            ? List.of()
+            : SealableNamespace.findAll(cluster, comparison.target());
+    return new RestorePlan(comparison, oldCluster, replacement, sealable);
   }
 
-  public Source source() {
-    boolean sameData =
-        clusterId
-            .map(target.node().clusterId()::equals)
-            .orElseGet(
-                () -> !Collections.disjoint(origin.engineIds(), target.contents().engineIds()));
-    if (!sameData) {
-      return Source.OTHER_CLUSTER;
-    }
-    return Collections.disjoint(meta.nodes(), target.raftAddresses())
-        ? Source.OTHER_NODES
-        : Source.TARGET;
+  public TargetCluster target() {
+    return comparison.target();
   }
 
-  /**
-   * Returns whether {@code CLUSTER_NAME} proves that the user means the target. It names a folder
-   * in the bucket, so it only does if no other cluster can be meant.
-   */
-  public boolean acceptsClusterName() {
-    return source() == Source.TARGET || target.contents().isEmpty();
+  /** Returns whether the cluster keeps its own unseal keys and root tokens. */
+  public boolean isRewritten() {
+    return replacement instanceof RewrittenRestore;
   }
 
-  /** Returns whether the snapshot comes from Vault and the target runs OpenBao, or the reverse. */
-  public boolean changesProduct() {
-    return target.openBao() != origin.isOpenBao();
-  }
-
-  /** Returns whether the target will need another external key than now to start. */
-  public boolean changesKey() {
-    return !target.seal().hasKeyOf(origin.seal());
-  }
-
-  /**
-   * Returns whether the snapshot must be rewritten, because the target has other unseal keys,
-   * another seal or the other product.
-   */
-  public boolean needsRewriting() {
-    return !newCluster && (changesProduct() || !target.seal().opens(origin.seal()));
-  }
-
-  /** Returns whether the node can seal itself because it can't read the snapshot's keys. */
-  boolean mayEndSealed() {
-    return newCluster && (target.seal().isShamir() || changesKey());
-  }
-
-  /**
-   * Checks what Vault itself would only notice after the backup and the upload.
-   *
-   * @throws ExplainedException if the target can't take the snapshot
-   */
-  public void requirePossible() throws ExplainedException {
-    if (newCluster && source() != Source.OTHER_CLUSTER) {
-      throw target.notNew(
-          "isn't new: the snapshot was taken from this cluster. Leave out --new-cluster");
-    }
-    if (newCluster && changesProduct() && !target.openBao()) {
-      throw target.notNew(
-          "runs Vault, which would start without OpenBao's engines. Leave out --new-cluster and use --move, so that the command converts the data");
-    }
-    if (!newCluster && changesProduct() && !target.plugins().isKnown()) {
-      throw new ExplainedException(
-          "Vault and OpenBao have different plugins, and your token may not list those of this cluster. The cluster was not changed. Add this to the token's policy: "
-              + PluginCatalog.POLICY);
-    }
-  }
-
-  /**
-   * Refuses to turn the original into its own copy. On Kubernetes, a real copy has the same nodes
-   * and engines, so only the cluster ID in the opened snapshot shows the difference.
-   */
-  public void requireOtherCluster(OpenSnapshot snapshot) throws IOException {
-    Optional<String> id = snapshot.cluster().flatMap(cluster -> Json.text(cluster, "id"));
-    if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
-      throw new InvalidInputException(
-          "--copy",
-          "the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that becomes the copy, or to a new one. The cluster was not changed."
-              .formatted(target.address()));
-    }
+  /** Does what the plan says. After a failure, {@code restore} has the effect so far. */
+  public RestoreResult run(Restore restore) throws IOException, InterruptedException {
+    replacement.run(restore);
+    boolean sealed = restore.sealedItself() && restore.effect() != Effect.APPLIED;
+    PauseState pause =
+        sealed ? PauseState.NONE : PauseState.afterRestore(restore.session().data(""));
+    return new RestoreResult(sealed, restore.nodesToRestart(), pause);
   }
 }

@@ -21,11 +21,14 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.SystemApi.InitialKeys;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
@@ -136,7 +139,7 @@ public final class TemporaryServer implements AutoCloseable {
           process.requireRunning();
           return ready.run();
         };
-    if (!Polling.until(START_TIMEOUT, runningAndReady)) {
+    if (!Polling.REAL_TIME.until(START_TIMEOUT, runningAndReady)) {
       throw new ExplainedException(
           "The temporary server isn't ready after %d s. Its last messages:\n%s"
               .formatted(START_TIMEOUT.toSeconds(), process.endOfLog()));
@@ -152,7 +155,13 @@ public final class TemporaryServer implements AutoCloseable {
           RewrittenRestore.prepare(snapshot, own, SnapshotRewriter.Purpose.ISOLATED, _ -> true);
       requireSpace(rewritten.sizeBytes());
       try {
-        rewritten.run(new Restore(cluster, TargetCluster.read(cluster), _ -> {}));
+        rewritten.run(
+            new Restore(cluster, TargetCluster.read(cluster), _ -> {}, Polling.REAL_TIME));
+        DataApi api = cluster.data("");
+        // Nobody needs the right rates here.
+        for (String limit : PauseState.afterRestore(api).stuckLimits()) {
+          api.delete(limit);
+        }
         return rewritten.report();
       } catch (ExplainedException failure) {
         process.requireRunning();

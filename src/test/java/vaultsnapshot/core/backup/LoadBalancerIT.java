@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.Restore;
-import vaultsnapshot.recovery.restore.TargetCluster;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -91,7 +92,7 @@ final class LoadBalancerIT {
       for (int i = 0; i < 3; i++) {
         balancer.drop();
         Thread.sleep(Duration.ofSeconds(1));
-        Restore restore = new Restore(session, target, _ -> {});
+        Restore restore = new Restore(session, target, _ -> {}, Polling.REAL_TIME);
         restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false);
         assertThat(restore.sealedItself()).isFalse();
       }

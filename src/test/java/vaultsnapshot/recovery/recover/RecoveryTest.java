@@ -13,14 +13,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
 import vaultsnapshot.recovery.recover.Difference.State;
+import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
+import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
 final class RecoveryTest {
@@ -28,44 +31,39 @@ final class RecoveryTest {
   private final Map<String, String> live = new ConcurrentSkipListMap<>();
   private final List<Integer> progress = Collections.synchronizedList(new ArrayList<>());
 
+  @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
+
   @Test
   void missingItemsComeBackAndOthersStay() throws Exception {
     snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old", "kv/a/3", "old", "kv/b", "old"));
     live.putAll(Map.of("kv/a/1", "old", "kv/a/2", "new"));
-    Recovery recovery = recover("kv/a/", false);
-    assertThat(recovery.describe())
-        .isEqualTo(
-            """
-            Missing in Vault: 1
-              kv/a/3
-            Different. To replace them, add --overwrite: 1
-              kv/a/2: change the value
-            The same: 1\
-            """);
-    assertThat(recovery.write(progress::add))
-        .containsSubsequence(
-            "Recovered kv/a/3.\n", "add --overwrite: 1\n  kv/a/2", "an earlier one");
+
+    RecoveryPlan plan = plan("kv/a/", false);
+
+    assertThat(plan.items(Action.ADD)).containsOnlyKeys("kv/a/3");
+    assertThat(plan.items(Action.KEEP)).containsOnlyKeys("kv/a/2");
+    assertThat(plan.same()).isEqualTo(1);
+    assertThat(live).as("a plan changes nothing").hasSize(2);
+    assertThat(run(plan)).isEqualTo(new RecoveryResult(1, Map.of(), Map.of(), false));
     assertThat(live).isEqualTo(Map.of("kv/a/1", "old", "kv/a/2", "new", "kv/a/3", "old"));
-    assertThat(recovery.unrecovered().isEmpty()).isTrue();
   }
 
   @Test
   void eachReplacedValueIsNamed() throws Exception {
     IntStream.range(0, 300).forEach(i -> snapshot.put("kv/" + i, "old"));
     IntStream.range(0, 300).forEach(i -> live.put("kv/" + i, "new"));
-    Recovery recovery = recover("kv/", true);
-    assertThat(recovery.describe().lines().filter(line -> line.startsWith("  kv/"))).hasSize(300);
-    assertThat(recovery.write(progress::add)).startsWith("Recovered 300 entries.");
+
+    RecoveryPlan plan = plan("kv/", true);
+
+    assertThat(plan.items(Action.REPLACE)).hasSize(300);
+    assertThat(run(plan).recovered()).isEqualTo(300);
     assertThat(progress).contains(300);
   }
 
   @Test
   void excludedItemsStay() throws Exception {
     snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old", "kv/b", "old", "kv/c", "old"));
-    Recovery recovery =
-        new Recovery(List.of(select("kv/a/"), select("kv/b")), false, () -> {}, _ -> {});
-    recovery.add(select("kv/"), List.of(), items());
-    recovery.write(progress::add);
+    run(plan(request(false, "kv/a/", "kv/b"), select("kv/")));
     assertThat(live).containsOnlyKeys("kv/c");
   }
 
@@ -73,19 +71,18 @@ final class RecoveryTest {
   @ValueSource(strings = {"kv/a", "kv/mistyped/"})
   void exclusionThatMatchesNothingIsRefused(String path) {
     snapshot.put("kv/a/1", "old");
-    Recovery recovery = new Recovery(List.of(select(path)), true, () -> {}, _ -> {});
-
-    assertThatThrownBy(() -> recovery.add(select("kv/"), List.of(), items()))
+    assertThatThrownBy(() -> plan(request(true, path), select("kv/")))
         .hasMessageContaining("--exclude: " + path + " isn't in this snapshot");
   }
 
   @Test
   void itemsGoToAnotherPath() throws Exception {
     snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old"));
-    Recovery recovery = new Recovery(List.of(), false, () -> {}, _ -> {});
-    recovery.add(Selection.of("kv/a/", Optional.of("new")), List.of(), items());
-    recovery.add(Selection.of("kv/a/1", Optional.of("single/")), List.of(), items());
-    recovery.write(progress::add);
+    run(
+        plan(
+            request(false),
+            Selection.of("kv/a/", Optional.of("new")),
+            Selection.of("kv/a/1", Optional.of("single/"))));
     assertThat(live).containsOnlyKeys("new/1", "new/2", "single/1");
   }
 
@@ -94,100 +91,111 @@ final class RecoveryTest {
   void valueIsOnlyLostOnRequest() throws Exception {
     snapshot.put("kv/a", "old");
     live.put("kv/a", "new");
-    Recovery recovery = recover("kv/a", false);
-    assertThat(recovery.size()).isZero();
-    assertThat(recovery.unrecovered().describe()).contains("kv/a", "add --overwrite");
-    recover("kv/a", true).write(progress::add);
+
+    RecoveryPlan plan = plan("kv/a", false);
+
+    assertThat(plan.writes()).isEmpty();
+    assertThat(plan.refusals().get("kv/a")).contains("add --overwrite");
+    run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
   }
 
   @Test
   void oddItemsDontStopTheOthers() throws Exception {
-    for (String name : List.of("denied1", "denied2", "fine", "ignored", "unreadable")) {
+    for (String name : List.of("denied", "fine", "ignored", "unreadable")) {
       snapshot.put("kv/" + name, name);
     }
-    Recovery recovery = recover("kv/", false);
-    assertThat(recovery.write(progress::add)).startsWith("Recovered 1 of 4 entries.");
+
+    RecoveryResult result = run(plan("kv/", false));
+
     assertThat(live).containsOnlyKeys("kv/fine");
-    assertThat(recovery.unrecovered().describe())
+    assertThat(result.recovered()).isEqualTo(1);
+    assertThat(result.failures())
         .isEqualTo(
-            """
-            Not recovered: 4
-              kv/unreadable
-                Can't be read.
-              kv/denied1
-              kv/denied2
-                Permission denied.
-              kv/ignored
-                Vault accepted it, but it still differs: it is missing\
-            """);
+            Map.of(
+                "kv/unreadable", "Can't be read.",
+                "kv/denied", "Permission denied.",
+                "kv/ignored", "Vault accepted it, but it still differs: it is missing"));
   }
 
   @Test
-  void changeAfterTheQuestionIsKept() throws Exception {
-    snapshot.putAll(Map.of("kv/a", "old", "kv/b", "old"));
-    live.put("kv/a", "new");
-    Recovery recovery = recover("kv/", true);
-    live.putAll(Map.of("kv/a", "newer", "kv/b", "newer"));
-    recovery.write(progress::add);
-    assertThat(live).containsOnly(Map.entry("kv/a", "newer"), Map.entry("kv/b", "newer"));
-    assertThat(recovery.unrecovered().describe()).contains("Not recovered: 2", "It has changed");
+  void onlyThePlanIsWritten() throws Exception {
+    snapshot.putAll(Map.of("kv/a", "old", "kv/b", "old", "kv/same", "old"));
+    live.putAll(Map.of("kv/a", "new", "kv/same", "old"));
+    RecoveryPlan plan = plan("kv/", true);
+    live.putAll(Map.of("kv/a", "newer", "kv/b", "newer", "kv/same", "newer"));
+
+    RecoveryResult result = run(plan);
+
+    assertThat(live.values()).containsOnly("newer");
+    assertThat(result.failures()).containsOnlyKeys("kv/a", "kv/b");
   }
 
   /** Otherwise, each of thousands of requests would wait for its time limit. */
   @Test
-  void outageEndsTheRecovery() throws Exception {
+  void outageEndsTheRecoveryAndTheWritesThatItCutsOffAreNamed() throws Exception {
+    snapshot.put("kv/hanging", "old");
     IntStream.range(0, 1_000).forEach(i -> snapshot.put("kv/outage" + i, "old"));
-    Recovery recovery =
-        new Recovery(
-            List.of(),
-            false,
-            () -> {
-              throw VaultException.temporary("Vault is sealed.");
-            },
-            _ -> {});
-    recovery.add(select("kv/"), List.of(), items());
-    assertThat(recovery.write(progress::add)).startsWith("Recovered 0 of 1000 entries.");
-    assertThat(recovery.unrecovered().describe()).contains("Not recovered: 1000");
+    RecoveryPlan plan = plan("kv/", false);
+    vault.seal(0);
+
+    RecoveryResult result = run(plan);
+
+    assertThat(result.recovered()).isZero();
+    assertThat(result.failures()).hasSize(1_001).containsKey("kv/hanging");
     assertThat(progress).hasSizeLessThan(100);
   }
 
   @Test
-  void writeThatAnOutageCutsOffIsNamed() throws Exception {
-    snapshot.putAll(Map.of("kv/hanging", "old", "kv/outage", "old"));
-    Step sealed =
-        () -> {
-          throw VaultException.temporary("Vault is sealed.");
-        };
-    IntStream.range(0, 100).forEach(i -> snapshot.put("kv/outage" + i, "old"));
-    Recovery recovery = new Recovery(List.of(), false, sealed, _ -> {});
-    recovery.add(select("kv/"), List.of(), items());
-    recovery.write(progress::add);
-    assertThat(recovery.unrecovered().describe()).contains("Not recovered: 102", "kv/hanging");
-    assertThat(recovery.describeRest()).contains("0 of 102 entries", "The same command");
+  void interruptionIsAResult() throws Exception {
+    snapshot.put("kv/hanging", "old");
+    RecoveryPlan plan = plan("kv/", false);
+    Thread.currentThread().interrupt();
+    assertThat(run(plan).interrupted()).isTrue();
   }
 
   @Test
   void folderWithoutASlashIsExplained() {
     snapshot.put("transit/keys/a", "old");
-    assertThatThrownBy(() -> recover("transit/keys", false))
+    assertThatThrownBy(() -> plan("transit/keys", false))
         .hasMessageEndingWith("type transit/keys/");
   }
 
   @Test
   void absentPathIsExplained() {
     snapshot.putAll(Map.of("pki/issuer/a", "old", "pki/issuer/b", "old"));
-    assertThatThrownBy(() -> recover("pki/issuer/c", false))
+    assertThatThrownBy(() -> plan("pki/issuer/c", false))
         .isInstanceOf(MissingFromSnapshotException.class)
         .hasMessage(
             "pki/issuer/c isn't in this snapshot. The snapshot has: pki/issuer/a, pki/issuer/b");
   }
 
-  private Recovery recover(String path, boolean overwrite)
+  private RecoveryRequest request(boolean overwrite, String... excluded) {
+    return new RecoveryRequest(
+        vault.session().data(""),
+        List.of(),
+        Stream.of(excluded).map(RecoveryTest::select).toList(),
+        Optional.empty(),
+        overwrite,
+        false);
+  }
+
+  private RecoveryPlan plan(String path, boolean overwrite)
       throws IOException, InterruptedException {
-    Recovery recovery = new Recovery(List.of(), overwrite, () -> {}, _ -> {});
-    recovery.add(select(path), List.of(), items());
-    return recovery;
+    return plan(request(overwrite), select(path));
+  }
+
+  private RecoveryPlan plan(RecoveryRequest request, Selection... selections)
+      throws IOException, InterruptedException {
+    RecoveryPlanner planner = new RecoveryPlanner(request, _ -> {});
+    for (Selection selection : selections) {
+      planner.add(selection, List.of(), items());
+    }
+    return planner.plan();
+  }
+
+  private RecoveryResult run(RecoveryPlan plan) throws IOException {
+    return new Recovery(request(false), plan, vault.time()).run(progress::add);
   }
 
   private static Selection select(String path) {

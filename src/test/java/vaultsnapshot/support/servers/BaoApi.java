@@ -3,6 +3,7 @@ package vaultsnapshot.support.servers;
 import com.google.gson.JsonObject;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -137,6 +138,16 @@ public final class BaoApi {
     } catch (TestServerException unreachable) {
       return Optional.empty();
     }
+  }
+
+  /** Sends a GET request whose answer has no end. The caller closes it. */
+  public InputStream open(String path) {
+    return send(
+            "GET",
+            path,
+            HttpRequest.BodyPublishers.noBody(),
+            HttpResponse.BodyHandlers.ofInputStream())
+        .body();
   }
 
   /** Downloads a snapshot of the cluster into a file. */

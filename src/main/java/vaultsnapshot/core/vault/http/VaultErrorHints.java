@@ -76,7 +76,7 @@ public final class VaultErrorHints {
           "Snapshots don't need Vault Enterprise, but Vault 1.4 or later, or OpenBao, with Raft storage. Check VAULT_ADDR";
       case 413 -> "Increase the maximum size of a request in the server or load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config";
+          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If 'vault-snapshot recover' has paused the clients and no longer runs, run 'vault-snapshot end-pause'";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
       case 503 -> "The node has no leader or is overloaded. Check sys/health of every node";

@@ -36,6 +36,7 @@ public enum VaultOperation {
   DEFAULT_SECRETS("secrets", "secret/metadata?list=true", "list"),
   NODES("nodes", "sys/ha-status", "read"),
   PLUGINS("plugins", "sys/plugins/catalog", "read"),
+  RUNNING_REQUESTS("running requests", "sys/in-flight-req", "read"),
   UNSEAL("unseal", "sys/unseal", "update");
 
   private final String label;

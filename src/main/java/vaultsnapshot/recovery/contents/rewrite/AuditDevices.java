@@ -3,11 +3,14 @@ package vaultsnapshot.recovery.contents.rewrite;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
 
@@ -17,7 +20,7 @@ import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
  * <p>OpenBao also stores the devices of its configuration file, and creates them at each start. It
  * never becomes active if another stored device has the path of one.
  */
-final class AuditDevices {
+public final class AuditDevices {
   private static final List<String> TABLES = List.of("core/audit", "core/local-audit");
 
   private AuditDevices() {}
@@ -53,6 +56,30 @@ final class AuditDevices {
     }
   }
 
+  /** Returns the name of each device of a cluster, with its file or address. */
+  public static List<String> describe(OpenSnapshot cluster) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (String table : TABLES) {
+      devices(cluster, table).forEach(device -> all.add(describe(device)));
+    }
+    return all;
+  }
+
+  /** Describes a device in the form in which it is stored, or in that of the API. */
+  public static String describe(JsonObject device) {
+    JsonObject options = Json.objectOrEmpty(device, "options");
+    String destination =
+        Stream.of("file_path", "address", "uri")
+            .flatMap(name -> Json.text(options, name).stream())
+            // An address can contain a password or a token.
+            .map(address ->
+                address.replaceFirst("(?<=//)[^/]*@", "").replaceFirst("(//[^/?]*).*", "$1"))
+            .findFirst()
+            .or(() -> Json.text(device, "type"))
+            .orElse("");
+    return Printable.line(path(device) + " (" + destination + ")");
+  }
+
   private static List<JsonObject> devices(OpenSnapshot cluster, String table) throws IOException {
     return Json.objects(cluster.json(table).orElseGet(JsonObject::new), "entries");
   }
@@ -62,6 +89,6 @@ final class AuditDevices {
   }
 
   private static String path(JsonObject device) {
-    return "sys/audit/" + device.get("path").getAsString();
+    return "sys/audit/" + Json.text(device, "path").orElse("");
   }
 }

@@ -25,10 +25,12 @@ import vaultsnapshot.recovery.contents.ServerVersion;
  * now.
  *
  * <p>The fresh snapshot contains the rate limits that pause the clients. So the rate limits come
- * from a third snapshot, which is taken just before the pause.
+ * from a third snapshot, which is taken just before the pause. Their configuration stays in the
+ * merged snapshot, because it says how to end the pause on standbys.
  */
 public final class MountMerge {
   private static final String QUOTAS = "sys/quotas/";
+  private static final String LIMITS = QUOTAS + "rate-limit/";
   private static final Pattern TABLES = Pattern.compile(MountTables.ENTRIES);
 
   private final OpenSnapshot older;
@@ -36,6 +38,7 @@ public final class MountMerge {
   private final Namespace source;
   private final List<Mount> mounts;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
   private final String hashOfMounts;
 
   /**
@@ -54,6 +57,7 @@ public final class MountMerge {
     requireSameCluster(beforePause);
     MountConflicts.findRemains(beforePause, namespace, mounts);
     copy(beforePause, QUOTAS, quotas);
+    copy(beforePause, LIMITS, limits);
     hashOfMounts = hash(older.archive(), inFoldersOf(mounts));
   }
 
@@ -85,7 +89,9 @@ public final class MountMerge {
 
   /** Writes the present data without the pause. */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
-    writeWithoutPause(paused, new ChangedEntries(paused), out);
+    ChangedEntries changes = new ChangedEntries(paused);
+    changes.replace(QUOTAS, quotas::writeTo);
+    new RewrittenArchive(paused, paused, changes).writeTo(out);
   }
 
   /**
@@ -106,14 +112,9 @@ public final class MountMerge {
     for (Mount mount : mounts) {
       changes.replace(source.folderOf(mount), to -> copy(older, source.folderOf(mount), to));
     }
-    writeWithoutPause(paused, changes, out);
-    check(paused, remains, all, written);
-  }
-
-  private void writeWithoutPause(OpenSnapshot paused, ChangedEntries changes, OutputStream out)
-      throws IOException {
-    changes.replace(QUOTAS, quotas::writeTo);
+    changes.replace(LIMITS, limits::writeTo);
     new RewrittenArchive(paused, paused, changes).writeTo(out);
+    check(paused, remains, all, written);
   }
 
   private static void copy(OpenSnapshot from, String folder, OutputStream to) throws IOException {
@@ -133,7 +134,7 @@ public final class MountMerge {
       throws IOException {
     Predicate<String> others =
         inFoldersOf(mounts)
-            .or(key -> key.startsWith(QUOTAS))
+            .or(key -> key.startsWith(LIMITS))
             .or(key -> key.startsWith(source.folder() + "core/") && TABLES.matcher(key).matches())
             .negate();
     String hashOfOthers = hash(paused.archive(), others.and(inFoldersOf(remains).negate()));

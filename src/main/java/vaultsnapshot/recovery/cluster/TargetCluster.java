@@ -1,10 +1,11 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,13 +28,16 @@ import vaultsnapshot.recovery.contents.SnapshotOrigin;
  * The cluster whose data a restore replaces.
  *
  * @param node the active node, with the address that reaches it from here
- * @param addresses the nodes' own addresses for clients. The active node's is the last
+ * @param address the active node's own address. Through a tunnel, it differs from {@code
+ *     VAULT_ADDR}
+ * @param standbys the addresses of the other nodes by their IDs
  * @param raftAddresses the host and port of each node for traffic between nodes
  * @param hostNames the names that people may use for the cluster, the best one first
  */
 public record TargetCluster(
     ActiveNode node,
-    List<URI> addresses,
+    URI address,
+    Map<String, URI> standbys,
     Set<String> raftAddresses,
     List<String> hostNames,
     ClusterContents contents,
@@ -44,24 +48,28 @@ public record TargetCluster(
   public static TargetCluster read(VaultSession cluster) throws IOException, InterruptedException {
     ActiveNode node = cluster.node();
     List<RaftPeer> peers = cluster.raft().peers();
-    List<URI> addresses = addresses(cluster, peers);
+    URI address = ownAddress(cluster);
+    Map<String, URI> standbys = standbys(cluster, peers, address);
     SnapshotOrigin origin = readOrigin(cluster);
     return new TargetCluster(
         node,
-        addresses,
+        address,
+        standbys,
         peers.stream().map(RaftPeer::address).collect(Collectors.toSet()),
-        hostNames(cluster, addresses),
+        hostNames(cluster, addresses(standbys, address)),
         ClusterContents.read(cluster),
         origin.seal(),
         origin.isOpenBao(),
         new PluginCatalog(cluster));
   }
 
-  /**
-   * Returns the active node's own address. Through a tunnel, it differs from {@code VAULT_ADDR}.
-   */
-  public URI address() {
-    return addresses.getLast();
+  /** Returns the nodes' own addresses for clients. The active node's is the last. */
+  public List<URI> addresses() {
+    return addresses(standbys, address);
+  }
+
+  private static List<URI> addresses(Map<String, URI> standbys, URI active) {
+    return Stream.concat(standbys.values().stream(), Stream.of(active)).toList();
   }
 
   /** Returns the name of the product's command line, for printed commands. */
@@ -75,10 +83,10 @@ public record TargetCluster(
    * @throws InvalidInputException if the cluster is in use
    */
   public void requireNew() throws InvalidInputException {
-    if (addresses.size() > 1) {
+    if (!standbys.isEmpty()) {
       throw notNew(
           "belongs to a cluster of %s nodes. Initialise one node with an empty data directory and restore into it. Then let the other nodes join"
-              .formatted(addresses.size()));
+              .formatted(addresses().size()));
     }
     if (!contents.complete()) {
       throw notNew(
@@ -91,7 +99,8 @@ public record TargetCluster(
     }
   }
 
-  InvalidInputException notNew(String reason) {
+  /** Returns the refusal of {@code --new-cluster}. */
+  public InvalidInputException notNew(String reason) {
     return new InvalidInputException(
         "--new-cluster", address() + " " + reason + ". The cluster was not changed.");
   }
@@ -118,30 +127,35 @@ public record TargetCluster(
         .toList();
   }
 
-  private static List<URI> addresses(VaultSession cluster, List<RaftPeer> peers)
-      throws VaultException, InterruptedException {
+  private static URI ownAddress(VaultSession cluster) throws VaultException, InterruptedException {
     URI reached = cluster.node().address();
-    URI active =
-        cluster
-            .vault()
-            .system()
-            .leaderAddress(reached)
-            .flatMap(TargetCluster::parse)
-            // Some servers keep the example 127.0.0.1 in their configuration.
-            .filter(own ->
-                VaultAddressParser.isLoopback(reached) || !VaultAddressParser.isLoopback(own))
-            .orElse(reached);
+    return cluster
+        .vault()
+        .system()
+        .leaderAddress(reached)
+        .flatMap(TargetCluster::parse)
+        // Some servers keep the example 127.0.0.1 in their configuration.
+        .filter(
+            own -> VaultAddressParser.isLoopback(reached) || !VaultAddressParser.isLoopback(own))
+        .orElse(reached);
+  }
+
+  private static Map<String, URI> standbys(VaultSession cluster, List<RaftPeer> peers, URI active)
+      throws VaultException, InterruptedException {
     Map<String, URI> known = new HashMap<>();
     JsonObject nodes = cluster.read(VaultOperation.NODES).orElseGet(JsonObject::new);
     for (JsonObject node : Json.objects(nodes, "nodes")) {
       Optional<String> raft = address(node, "cluster_address").map(URI::getRawAuthority);
       address(node, "api_address").ifPresent(api -> raft.ifPresent(own -> known.put(own, api)));
     }
-    Stream<URI> standbys =
-        peers.stream()
-            .filter(peer -> !peer.leader())
-            .map(peer -> known.computeIfAbsent(peer.address(), _ -> withHostOf(peer, active)));
-    return Stream.concat(standbys, Stream.of(active)).toList();
+    Map<String, URI> standbys = new LinkedHashMap<>();
+    for (RaftPeer peer : peers) {
+      if (!peer.leader()) {
+        standbys.put(
+            peer.nodeId(), known.computeIfAbsent(peer.address(), _ -> withHostOf(peer, active)));
+      }
+    }
+    return standbys;
   }
 
   private static Optional<URI> address(JsonObject node, String name) {

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import java.util.Optional;
@@ -15,7 +15,7 @@ public final class PluginCatalog {
   /** Empty if the token may not read it. */
   private final Optional<JsonObject> catalog;
 
-  PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
+  public PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
     catalog = cluster.read(VaultOperation.PLUGINS);
   }
 

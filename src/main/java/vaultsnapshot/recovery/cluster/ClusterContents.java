@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import java.util.LinkedHashMap;

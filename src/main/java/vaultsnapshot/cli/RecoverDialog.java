@@ -1,0 +1,146 @@
+package vaultsnapshot.cli;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.recover.PausePlan;
+import vaultsnapshot.recovery.recover.Recovery;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.RecoveryRequest;
+import vaultsnapshot.recovery.recover.RecoveryResult;
+import vaultsnapshot.recovery.recover.Selection;
+
+/** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
+record RecoverDialog(
+    CommandContext context,
+    ScriptInput input,
+    VaultClient vault,
+    SnapshotUnsealer unsealer,
+    PauseStep pause,
+    boolean dryRun) {
+  /**
+   * @param absent the paths that the snapshot doesn't have, with explanations
+   * @param complete whether all others came back, or would
+   * @param declined whether the user has answered no
+   */
+  record Outcome(Map<Selection, String> absent, boolean complete, boolean declined) {}
+
+  Outcome recover(
+      RecoveryRequest request, TemporarySnapshot file, SealedSnapshot sealed, OpenSnapshot opened)
+      throws IOException, InterruptedException {
+    RecoveryPlan plan =
+        request.plan(
+            opened.namespace(context.namespace()), file.count("Comparing", Optional.empty()));
+    file.endCount();
+    if (plan.wholeMounts().isEmpty()) {
+      showItems(plan, sealed.takenAt());
+      return askAndWrite(request, plan, file, Optional.empty());
+    }
+    try (PausePlan pausePlan = planPause(plan, opened)) {
+      showItems(plan, sealed.takenAt());
+      context.print(PauseTexts.plan(pausePlan, sealed.takenAt(), opened.isAuthentic()));
+      return askAndWrite(request, plan, file, Optional.of(pausePlan));
+    }
+  }
+
+  private PausePlan planPause(RecoveryPlan plan, OpenSnapshot older)
+      throws IOException, InterruptedException {
+    VaultSession cluster = logIn();
+    TargetCluster target = TargetCluster.read(cluster);
+
+    try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
+      Task<OpenSnapshot> fresh = () -> PresentData.open(context, cluster, file, unsealer);
+      return PausePlan.of(
+          cluster,
+          target,
+          older,
+          context.namespace(),
+          plan.wholeMounts(),
+          plan.writes().isEmpty() ? fresh : () -> input.withKeysFirst(fresh));
+    }
+  }
+
+  /** Returns the cluster's present keys. The caller closes the result, and can't read its data. */
+  OpenSnapshot presentKeys() throws IOException, InterruptedException {
+    try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
+      return PresentData.open(context, logIn(), file, unsealer);
+    }
+  }
+
+  private VaultSession logIn() throws IOException, InterruptedException {
+    return ClusterLogin.logIn(context, vault.until(Deadlines.transfer()));
+  }
+
+  private void showItems(RecoveryPlan plan, Instant takenAt) {
+    if (plan.hasItems()) {
+      context.print("Compared with the snapshot of %s:".formatted(takenAt));
+      context.print(RecoverTexts.plan(plan));
+    }
+    if (!plan.refusals().isEmpty()
+        && (!plan.writes().isEmpty() || !plan.wholeMounts().isEmpty())
+        && !dryRun) {
+      context.print(RecoverTexts.failures(plan.refusals()));
+    }
+  }
+
+  private Outcome askAndWrite(
+      RecoveryRequest request,
+      RecoveryPlan plan,
+      TemporarySnapshot file,
+      Optional<PausePlan> pausePlan)
+      throws IOException, InterruptedException {
+    boolean writes = !dryRun && !plan.writes().isEmpty();
+    if (writes
+        && !context.confirms(
+            "Write %s to %s?"
+                .formatted(RecoverTexts.subject(plan), vault.addresses().getFirst()))) {
+      context.print("Nothing was changed.");
+      return new Outcome(plan.absent(), false, true);
+    }
+    if (!dryRun && pausePlan.isPresent()) {
+      pause.confirm(pausePlan.get());
+    }
+    boolean complete = writes ? write(request, plan, file) : plan.refusals().isEmpty();
+    if (!writes && !complete) {
+      context.note(RecoverTexts.failures(plan.refusals()));
+    }
+    if (dryRun) {
+      context.print(RestoreTexts.DRY_RUN);
+    } else if (pausePlan.isPresent()) {
+      complete &= pause.run(logIn(), pausePlan.get());
+    }
+    return new Outcome(plan.absent(), complete, false);
+  }
+
+  private boolean write(RecoveryRequest request, RecoveryPlan plan, TemporarySnapshot file)
+      throws IOException, InterruptedException {
+    RecoveryResult result =
+        new Recovery(request, plan, Polling.REAL_TIME)
+            .run(file.count("Writing", Optional.of(plan.writes().size())));
+    file.endCount();
+    if (result.interrupted()) {
+      throw new InterruptedException("Interrupted. " + RecoverTexts.rest(plan, result));
+    }
+    context.print(RecoverTexts.result(plan, result));
+    if (!result.failures().isEmpty()) {
+      context.note(
+          (RecoverTexts.failures(result.failures()) + "\n" + RecoverTexts.rest(plan, result))
+              .strip());
+    }
+    return result.failures().isEmpty();
+  }
+}

@@ -1,0 +1,150 @@
+package vaultsnapshot.cli;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.recover.Difference;
+import vaultsnapshot.recovery.recover.MissingEngine;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
+import vaultsnapshot.recovery.recover.RecoveryResult;
+
+/** The texts for the items that {@code recover} writes through the API. They show no values. */
+final class RecoverTexts {
+  private RecoverTexts() {}
+
+  static String plan(RecoveryPlan plan) {
+    StringBuilder text = new StringBuilder();
+    for (MissingEngine engine : plan.missingEngines()) {
+      text.append(
+          "Vault has no secrets engine at %s, or your token may not use it. It will be enabled again, as with:\n  %s\n"
+              .formatted(Printable.line(engine.path()), engine.command()));
+    }
+    text.append(leftOut(plan))
+        .append(list("Missing in Vault", plan.items(Action.ADD)))
+        .append(list("Different, and will be replaced", plan.items(Action.REPLACE)))
+        .append(unchanged(plan, plan.items(Action.EXPIRES)))
+        .append("The same: ")
+        .append(plan.same());
+    if (plan.writes().isEmpty() && plan.wholeMounts().isEmpty()) {
+      text.append("\nNothing was changed.");
+      if (plan.items(Action.KEEP).isEmpty() && plan.refusals().isEmpty()) {
+        text.append(" For older values, choose an earlier snapshot with --snapshot.");
+      }
+    }
+    return text.toString();
+  }
+
+  /** Returns what the plan writes, for the question. */
+  static String subject(RecoveryPlan plan) {
+    Set<String> paths = plan.writes().keySet();
+    return paths.size() == 1 ? Printable.line(paths.iterator().next()) : paths.size() + " entries";
+  }
+
+  /** The last lines repeat what still differs. */
+  static String result(RecoveryPlan plan, RecoveryResult result) {
+    String earlier =
+        "If something was lost before this snapshot was taken, choose an earlier one with --snapshot.";
+    return "Recovered %s.\n%s%s%s"
+        .formatted(
+            count(plan, result),
+            leftOut(plan),
+            unchanged(plan, result.expiring()),
+            plan.hasFolder() ? earlier : "")
+        .strip();
+  }
+
+  /** Says how to go on if not everything was written. Otherwise, the text is empty. */
+  static String rest(RecoveryPlan plan, RecoveryResult result) {
+    return result.recovered() == plan.writes().size()
+        ? ""
+        : "Written and checked: %s. The same command writes only what is still missing."
+            .formatted(count(plan, result));
+  }
+
+  /** Lists the paths. Those with the same reason stand together. */
+  static String failures(Map<String, String> reasons) {
+    Map<String, List<String>> byReason = new TreeMap<>();
+    reasons.forEach(
+        (path, reason) -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(path));
+    StringBuilder text = new StringBuilder("Not recovered: " + reasons.size());
+    byReason.forEach((reason, paths) -> {
+      paths.forEach(path -> text.append("\n  ").append(Printable.line(path)));
+      text.append("\n    ").append(Printable.lines(reason).replace("\n", "\n    "));
+    });
+    return text.toString();
+  }
+
+  /**
+   * Returns a warning if the snapshot comes from another cluster. This is right after a rebuild,
+   * but wrong if the variables of two clusters are mixed up.
+   */
+  static Optional<String> otherCluster(OpenSnapshot snapshot, SealStatus live, URI address)
+      throws IOException {
+    String liveId = live.clusterId().orElse("");
+    return snapshot
+        .cluster()
+        .filter(cluster -> !liveId.isEmpty() && !Json.text(cluster, "id").equals(live.clusterId()))
+        .map(cluster ->
+            """
+            The snapshot comes from another cluster:
+              Snapshot: ID %s, name '%s'
+              Vault:    ID %s, name '%s', address %s
+            If you haven't rebuilt the cluster, check VAULT_ADDR and the snapshot.\
+            """
+                .formatted(
+                    Json.line(cluster, "id").orElse(""),
+                    Json.line(cluster, "name").orElse(""),
+                    liveId,
+                    live.clusterName(),
+                    address));
+  }
+
+  private static String count(RecoveryPlan plan, RecoveryResult result) {
+    int planned = plan.writes().size();
+    return result.recovered() == planned
+        ? subject(plan)
+        : "%d of %d entries".formatted(result.recovered(), planned);
+  }
+
+  private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
+    return list("Different. To replace them, add --overwrite", plan.items(Action.KEEP))
+        + list("The same, but Vault will delete them", expiring);
+  }
+
+  private static String leftOut(RecoveryPlan plan) {
+    StringBuilder text = new StringBuilder();
+    plan.losses()
+        .forEach((engine, lost) ->
+            text.append(
+                "%s comes back without %s. To get that too, use --whole instead, while the engine is still disabled or empty.\n"
+                    .formatted(Printable.line(engine), lost)));
+    List<String> deleted = plan.alreadyDeleted();
+    if (!deleted.isEmpty()) {
+      text.append(
+          "Skipped, because they were already deleted in the snapshot. To recover one, type its path:\n");
+      deleted.forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
+    }
+    return text.toString();
+  }
+
+  private static String list(String title, Map<String, Difference> items) {
+    StringBuilder text =
+        new StringBuilder(items.isEmpty() ? "" : title + ": " + items.size() + "\n");
+    items.forEach((path, difference) -> {
+      String remarks =
+          difference.remarks().isEmpty() ? "" : ": " + String.join(", ", difference.remarks());
+      text.append("  ").append(Printable.line(path + remarks)).append("\n");
+    });
+    return text.toString();
+  }
+}

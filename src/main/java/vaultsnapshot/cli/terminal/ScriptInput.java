@@ -1,0 +1,66 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.charset.StandardCharsets;
+import vaultsnapshot.core.tasks.Task;
+
+/**
+ * Standard input that lets keys overtake an answer. Released scripts send the answer to a question
+ * before the cluster's own keys, which the plan for this question needs.
+ */
+public final class ScriptInput extends InputStream {
+  /** Enough for "yes" in UTF-16 with blanks, and much less than a key. */
+  private static final int MAX_ANSWER_BYTES = 16;
+
+  private final PushbackInputStream in;
+  private volatile boolean expectsKeys;
+  private volatile byte[] heldAnswer = {};
+
+  public ScriptInput(InputStream in) {
+    this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
+  }
+
+  /** Runs a task that may read keys. An answer that stands before them is read after them. */
+  public <T> T withKeysFirst(Task<T> task) throws IOException, InterruptedException {
+    expectsKeys = true;
+    try {
+      return task.run();
+    } finally {
+      expectsKeys = false;
+      in.unread(heldAnswer);
+      heldAnswer = new byte[0];
+    }
+  }
+
+  @Override
+  public int read() throws IOException {
+    if (expectsKeys) {
+      expectsKeys = false;
+      holdAnswer();
+    }
+    return in.read();
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    return in.read(buffer, offset, length);
+  }
+
+  private void holdAnswer() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    int next = 0;
+    while (next != '\n' && line.size() < MAX_ANSWER_BYTES && (next = in.read()) >= 0) {
+      line.write(next);
+    }
+    if (line.toString(StandardCharsets.ISO_8859_1)
+        .replace("\0", "")
+        .matches("(?i)\\s*(y|yes|n|no)\\s*\n")) {
+      heldAnswer = line.toByteArray();
+    } else {
+      in.unread(line.toByteArray());
+    }
+  }
+}

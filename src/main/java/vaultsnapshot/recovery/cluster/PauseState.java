@@ -1,0 +1,51 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.DataApi;
+
+/**
+ * Whether the clients of a cluster are paused when a command ends.
+ *
+ * @param stuckLimits the limits that only the user can remove
+ */
+public record PauseState(Clients clients, List<String> stuckLimits) {
+  public static final PauseState NONE = new PauseState(Clients.NOT_PAUSED, List.of());
+  public static final PauseState UNKNOWN = new PauseState(Clients.MAY_BE_PAUSED, List.of());
+
+  public enum Clients {
+    NOT_PAUSED,
+    PAUSE_ENDED,
+    MAY_BE_PAUSED
+  }
+
+  /** Ends a pause. */
+  public static PauseState afterEnding(ClientPause pause, DataApi api)
+      throws IOException, InterruptedException {
+    List<String> stuck = pause.end(api);
+    return new PauseState(stuck.isEmpty() ? Clients.PAUSE_ENDED : Clients.MAY_BE_PAUSED, stuck);
+  }
+
+  /** Ends the pause that a restored snapshot contains, because no command will. */
+  public static PauseState afterRestore(DataApi api) throws InterruptedException {
+    try {
+      Optional<Optional<ClientPause>> found = Task.unlessRefused(() -> ClientPause.find(api));
+      if (found.isEmpty()) {
+        // Vault applies a limit before it checks the token. The first request passes any limit.
+        for (int i = 0; i < 2; i++) {
+          Task.unlessRefused(() -> api.read("sys/mounts"));
+        }
+      }
+      Optional<ClientPause> pause = found.orElse(Optional.empty());
+      return pause.isEmpty() ? NONE : afterEnding(pause.get(), api);
+    } catch (IOException limited) {
+      return UNKNOWN;
+    }
+  }
+
+  public boolean mayBePaused() {
+    return clients == Clients.MAY_BE_PAUSED;
+  }
+}

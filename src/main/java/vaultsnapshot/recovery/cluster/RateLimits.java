@@ -1,0 +1,73 @@
+package vaultsnapshot.recovery.cluster;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+
+/**
+ * The rate limit quotas of a cluster, as the API shows them.
+ *
+ * @param limits by their paths in the API
+ */
+public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
+  static final String CONFIG = "sys/quotas/config";
+  static final String LIMITS = "sys/quotas/rate-limit";
+
+  /** Reads them from the root namespace. */
+  public static RateLimits read(DataApi api) throws IOException, InterruptedException {
+    JsonObject config =
+        api.read(CONFIG)
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "The clients can't be paused, because Vault has rate limits only since version 1.5."));
+    Map<String, JsonObject> limits = new TreeMap<>();
+    for (String name : api.list(LIMITS)) {
+      String path = LIMITS + "/" + name;
+      api.read(path).ifPresent(limit -> limits.put(path, limit));
+    }
+    return new RateLimits(config, limits);
+  }
+
+  static RateLimits fromJson(JsonObject json) {
+    Map<String, JsonObject> limits = new TreeMap<>();
+    JsonObject byName = Json.objectOrEmpty(json, "limits");
+    byName
+        .keySet()
+        .forEach(name -> limits.put(LIMITS + "/" + name, Json.objectOrEmpty(byName, name)));
+    return new RateLimits(Json.objectOrEmpty(json, "config"), limits);
+  }
+
+  JsonObject toJson() {
+    JsonObject byName = new JsonObject();
+    limits.forEach((path, limit) -> byName.add(path.substring(LIMITS.length() + 1), limit));
+    return Json.of("config", config, "limits", byName);
+  }
+
+  boolean hasGlobalLimit() {
+    return limits.values().stream()
+        .anyMatch(limit -> Json.text(limit, "path").orElse("").isEmpty());
+  }
+
+  /**
+   * Writes a limit. Some versions of Vault show a mount's limit as inheritable, and refuse that.
+   */
+  static void write(DataApi api, String path, JsonObject limit)
+      throws IOException, InterruptedException {
+    if (Task.unlessRefused(() -> api.write(path, limit)).isEmpty()) {
+      JsonObject shorter = limit.deepCopy();
+      shorter.remove("inheritable");
+      api.write(path, shorter);
+    }
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return LIMITS;
+  }
+}

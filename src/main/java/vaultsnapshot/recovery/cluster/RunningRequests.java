@@ -1,0 +1,100 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Watches the requests that the active node is working on.
+ *
+ * <p>A node that has accepted a snapshot lets them finish, and only then restores. So it confirms
+ * their writes and erases them. A request without an end, such as {@code sys/monitor}, stalls the
+ * restore and with it all clients.
+ */
+public record RunningRequests(VaultSession cluster, Polling polling) {
+  /** Vault itself ends ordinary requests after 90 s. */
+  public static final Duration LIMIT = Duration.ofSeconds(100);
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
+  /** Without the list, most requests end in this time. */
+  private static final Duration BLIND_WAIT = Duration.ofSeconds(1);
+
+  /** The question itself, the restore, and health checks. Other reads can write, such as leases. */
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "GET sys/in-flight-req|POST sys/storage/raft/snapshot|(GET|HEAD) sys/(health|leader|seal-status)");
+
+  /** Returns whether the node shows its requests to this token. */
+  public boolean areVisible() throws VaultException, InterruptedException {
+    return list().isPresent();
+  }
+
+  /**
+   * Waits until the requests have ended that run now.
+   *
+   * @param onWait receives them if they don't end at once
+   * @throws ExplainedException if one doesn't end within {@link #LIMIT}
+   */
+  public void awaitEnd(Consumer<List<String>> onWait) throws IOException, InterruptedException {
+    Optional<Map<String, String>> first = list();
+    if (first.isEmpty()) {
+      polling.pause().pause(BLIND_WAIT);
+      return;
+    }
+    Map<String, String> running = first.get();
+    if (polling.until(BLIND_WAIT, () -> keepRunning(running).isEmpty())) {
+      return;
+    }
+    onWait.accept(names(running));
+    // Errors end the wait, because they show that the node has failed.
+    Instant deadline = polling.clock().instant().plus(LIMIT);
+    while (!keepRunning(running).isEmpty()) {
+      if (polling.clock().instant().isAfter(deadline)) {
+        throw new ExplainedException(
+            "These requests didn't end within %d s, and the restore would have to wait for them: %s. End them, for example each 'vault monitor' or 'vault debug', and run the command again."
+                .formatted(LIMIT.toSeconds(), String.join(", ", names(running))));
+      }
+      polling.pause().pause(Duration.ofMillis(200));
+    }
+  }
+
+  /**
+   * Returns the requests that do some work now. Those that the pause refuses are in the list too,
+   * but have ended at the second look.
+   */
+  public List<String> working() throws VaultException, InterruptedException {
+    Map<String, String> running = list().orElseGet(HashMap::new);
+    return running.isEmpty() ? List.of() : names(keepRunning(running));
+  }
+
+  /** Removes the requests that have ended. */
+  private Map<String, String> keepRunning(Map<String, String> requests)
+      throws VaultException, InterruptedException {
+    if (!requests.isEmpty()) {
+      list().ifPresent(now -> requests.keySet().retainAll(now.keySet()));
+    }
+    return requests;
+  }
+
+  private Optional<Map<String, String>> list() throws VaultException, InterruptedException {
+    Optional<Map<String, String>> all = cluster.within(ANSWER_LIMIT).runningRequests();
+    all.ifPresent(requests -> requests.values().removeIf(HARMLESS.asMatchPredicate()));
+    return all;
+  }
+
+  private static List<String> names(Map<String, String> requests) {
+    return requests.values().stream().map(Printable::line).distinct().sorted().toList();
+  }
+}

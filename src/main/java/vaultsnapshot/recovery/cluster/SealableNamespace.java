@@ -1,0 +1,66 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * An unsealed namespace of OpenBao that has its own unseal keys. After a restore, the namespaces
+ * below it don't answer until it is sealed and unsealed again.
+ *
+ * @param path with a slash at its end
+ * @param children the paths of all namespaces below it
+ */
+public record SealableNamespace(String path, List<String> children) {
+  /** Returns those that have children, as far as the token may see them. */
+  public static List<SealableNamespace> findAll(VaultSession cluster, TargetCluster target)
+      throws IOException, InterruptedException {
+    if (!target.openBao()) {
+      return List.of();
+    }
+    List<String> all =
+        Task.unlessRefused(() -> cluster.data("").scan("sys/namespaces")).orElse(List.of());
+    List<SealableNamespace> found = new ArrayList<>();
+    for (String path : all.stream().sorted().toList()) {
+      SealableNamespace namespace =
+          new SealableNamespace(
+              path,
+              all.stream()
+                  .filter(other -> other.startsWith(path) && !other.equals(path))
+                  .sorted()
+                  .toList());
+      if (!namespace.children.isEmpty() && namespace.isUnsealedWithOwnKeys(cluster)) {
+        found.add(namespace);
+      }
+    }
+    return found;
+  }
+
+  /** Returns the path of the namespace that contains it, without a slash at its end. */
+  public String parent() {
+    return path.replaceFirst("/?[^/]+/$", "");
+  }
+
+  /** Returns its name in its parent. */
+  public String name() {
+    return path.substring(parent().length()).replace("/", "");
+  }
+
+  /** OpenBao refuses this question for other namespaces. */
+  private boolean isUnsealedWithOwnKeys(VaultSession cluster) throws InterruptedException {
+    try {
+      return cluster
+          .data(parent())
+          .read("sys/namespaces/" + name() + "/seal-status")
+          .flatMap(status -> Json.flag(status, "sealed"))
+          .equals(Optional.of(false));
+    } catch (VaultException withoutKeys) {
+      return false;
+    }
+  }
+}

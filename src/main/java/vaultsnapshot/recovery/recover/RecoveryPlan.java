@@ -1,0 +1,87 @@
+package vaultsnapshot.recovery.recover;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import vaultsnapshot.recovery.contents.Mount;
+
+/**
+ * What {@code recover} will do with one snapshot. It contains paths and differences, but no values.
+ *
+ * @param decisions what happens to each item, by its path in the live cluster
+ * @param same the number of items that Vault already has
+ * @param missingEngines the engines that are enabled again first
+ * @param losses what the API can't bring back, by the path of an engine that was disabled
+ * @param wholeMounts the engines and login methods that need a {@link PausePlan}
+ * @param absent the paths that the snapshot doesn't have, with explanations
+ * @param sources reads the items again, because there can be too many for memory
+ */
+public record RecoveryPlan(
+    Map<String, Decision> decisions,
+    int same,
+    List<MissingEngine> missingEngines,
+    Map<String, String> losses,
+    List<Mount> wholeMounts,
+    Map<Selection, String> absent,
+    List<SelectedItems> sources) {
+  public enum Action {
+    ADD,
+    REPLACE,
+    /** It differs, but the user hasn't asked to replace it. */
+    KEEP,
+    /** It is the same, but Vault will delete it. */
+    EXPIRES,
+    /** It can't be written. The remark says why. */
+    REFUSE
+  }
+
+  public record Decision(Action action, Difference difference) {
+    boolean writes() {
+      return action == Action.ADD || action == Action.REPLACE;
+    }
+  }
+
+  /** Returns the items with this action, sorted by their paths. */
+  public Map<String, Difference> items(Action action) {
+    return select(decision -> decision.action() == action);
+  }
+
+  /** Returns the items that are written through the API. */
+  public Map<String, Difference> writes() {
+    return select(Decision::writes);
+  }
+
+  private Map<String, Difference> select(Predicate<Decision> wanted) {
+    Map<String, Difference> items = new TreeMap<>();
+    decisions.forEach((path, decision) -> {
+      if (wanted.test(decision)) {
+        items.put(path, decision.difference());
+      }
+    });
+    return items;
+  }
+
+  /** Returns why each of these items can't come back. */
+  public Map<String, String> refusals() {
+    Map<String, String> reasons = new TreeMap<>();
+    items(Action.REFUSE)
+        .forEach((path, difference) -> reasons.put(path, difference.remarks().getFirst()));
+    return reasons;
+  }
+
+  /** Returns the secrets that are skipped. People delete secrets on purpose, too. */
+  public List<String> alreadyDeleted() {
+    return sources.stream().flatMap(SelectedItems::deleted).toList();
+  }
+
+  /** Returns whether any item was compared. */
+  public boolean hasItems() {
+    return !sources.isEmpty();
+  }
+
+  /** Returns whether a folder was selected, which may have had more items earlier. */
+  public boolean hasFolder() {
+    return sources.stream().anyMatch(source -> source.selection().isFolder());
+  }
+}

@@ -1,0 +1,178 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.recover.Difference.State;
+import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
+import vaultsnapshot.recovery.recover.RecoveryPlan.Decision;
+
+/** Compares items of a snapshot with the live cluster, and collects the plan. It writes nothing. */
+final class RecoveryPlanner {
+  private static final int SHOWN = 20;
+
+  private final RecoveryRequest request;
+  private final IntConsumer progress;
+  private final AtomicInteger compared = new AtomicInteger();
+  private final AtomicInteger same = new AtomicInteger();
+  private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
+  private final Map<String, MissingEngine> missingEngines = new LinkedHashMap<>();
+  private final Map<String, String> losses = new LinkedHashMap<>();
+  private final Set<Mount> wholeMounts = new LinkedHashSet<>();
+  private final Map<Selection, String> absent = new LinkedHashMap<>();
+  private final List<SelectedItems> sources = new ArrayList<>();
+
+  /**
+   * @param progress receives the number of compared items
+   */
+  RecoveryPlanner(RecoveryRequest request, IntConsumer progress) {
+    this.request = request;
+    this.progress = progress;
+  }
+
+  /** Enables an engine again before anything is written. */
+  void addEngine(MissingEngine engine) {
+    missingEngines.put(engine.path(), engine);
+  }
+
+  /** Notes what the API can't bring back of an engine that was disabled. */
+  void addLoss(String engine, String lost) {
+    losses.put(engine, lost);
+  }
+
+  void addWholeMount(Mount mount) {
+    wholeMounts.add(mount);
+  }
+
+  /** Notes a path that the snapshot doesn't have. */
+  void addAbsent(Selection selection, String reason) {
+    absent.put(selection, reason);
+  }
+
+  /**
+   * Compares the selected items.
+   *
+   * @throws MissingFromSnapshotException if there are none
+   */
+  void add(Selection selection, List<Item> settings, Items items)
+      throws IOException, InterruptedException {
+    List<Selection> excluded = request.excluded();
+    AtomicInteger found = new AtomicInteger();
+    AtomicBoolean isFolder = new AtomicBoolean();
+    TreeSet<String> others = new TreeSet<>();
+    List<Selection> unmatched =
+        new ArrayList<>(excluded.stream().filter(selection::contains).toList());
+    Items counted =
+        receiver ->
+            items.read(item -> {
+              unmatched.removeIf(part -> part.targetOf(item.path()).isPresent());
+              if (selection.targetOf(item.path()).isPresent()) {
+                found.incrementAndGet();
+              } else if (item.path().startsWith(selection.path() + "/")) {
+                isFolder.set(true);
+              } else if (others.size() < SHOWN) {
+                others.add(item.path());
+              }
+              receiver.accept(item);
+            });
+    SelectedItems.Action compare = (item, target) -> compare(item, target, !selection.isFolder());
+    new SelectedItems(selection, excluded, List.of(), counted).forEach(compare);
+    if (found.get() == 0 && isFolder.get()) {
+      throw new ExplainedException(
+          "This is a folder. To recover all of it, type "
+              + Printable.shellWord(selection.path() + "/"));
+    }
+    if (found.get() == 0) {
+      throw new MissingFromSnapshotException(
+          "%s isn't in this snapshot. %s"
+              .formatted(
+                  selection.path(),
+                  others.isEmpty()
+                      ? "Its engine is empty."
+                      : "The snapshot has: " + Printable.line(String.join(", ", others))));
+    }
+    items.deleted().forEach(path -> unmatched.removeIf(part -> part.targetOf(path).isPresent()));
+    // After a typing error, the command would replace exactly what the user wants to keep.
+    if (!unmatched.isEmpty()) {
+      throw new InvalidInputException(
+          "--exclude",
+          "%s isn't in this snapshot. Check the spelling. If it is a folder, add a slash"
+              .formatted(Printable.line(unmatched.getFirst().path())));
+    }
+    new SelectedItems(selection, excluded, settings, _ -> {}).forEach(compare);
+    sources.add(new SelectedItems(selection, excluded, settings, items));
+  }
+
+  private void compare(Item item, String path, boolean named)
+      throws IOException, InterruptedException {
+    try {
+      Difference difference =
+          missingEngines.keySet().stream().anyMatch(path::startsWith)
+              ? new Difference(State.MISSING, 0, item.warnings().read())
+              : item.comparison().compare(path);
+      if (difference.state() == State.SAME) {
+        same.incrementAndGet();
+      }
+      if (!difference.equals(Difference.SAME)) {
+        // A path that the user has named counts more than the folder that contains it.
+        decisions.merge(path, decide(difference, named), (first, next) -> named ? next : first);
+      }
+    } catch (ExplainedException failure) {
+      decisions.put(path, new Decision(Action.REFUSE, Difference.because(failure.getMessage())));
+      request.stopInOutage(failure);
+    }
+    progress.accept(compared.incrementAndGet());
+  }
+
+  /** A named item shows that the user wants it back, but not that Vault may lose a value. */
+  private Decision decide(Difference difference, boolean named) {
+    if (difference.state() == State.LOSES_VALUE && named && !request.overwrite()) {
+      return new Decision(
+          Action.REFUSE,
+          Difference.because(
+              "It has another value now, and Vault keeps no old version of it. To replace it, add --overwrite."));
+    }
+    Action action =
+        switch (difference.state()) {
+          case MISSING -> Action.ADD;
+          case DIFFERENT, LOSES_VALUE ->
+              named || request.overwrite() ? Action.REPLACE : Action.KEEP;
+          case SAME -> Action.EXPIRES;
+          case FINAL -> Action.REFUSE;
+        };
+    return new Decision(action, difference);
+  }
+
+  RecoveryPlan plan() {
+    missingEngines.keySet().removeIf(this::getsNothing);
+    losses.keySet().removeIf(this::getsNothing);
+    return new RecoveryPlan(
+        Collections.unmodifiableMap(decisions),
+        same.get(),
+        List.copyOf(missingEngines.values()),
+        Collections.unmodifiableMap(losses),
+        List.copyOf(wholeMounts),
+        Collections.unmodifiableMap(absent),
+        List.copyOf(sources));
+  }
+
+  private boolean getsNothing(String engine) {
+    return decisions.entrySet().stream()
+        .noneMatch(item -> item.getValue().writes() && item.getKey().startsWith(engine));
+  }
+}

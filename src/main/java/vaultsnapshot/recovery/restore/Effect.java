@@ -1,0 +1,11 @@
+package vaultsnapshot.recovery.restore;
+
+/** What a restore did to the cluster's data. */
+public enum Effect {
+  UNCHANGED,
+  UNCLEAR,
+  /** The node has accepted the snapshot, and may still be applying it. */
+  ACCEPTED,
+  /** The active node answers with the snapshot's data. */
+  APPLIED
+}

@@ -1,0 +1,17 @@
+package vaultsnapshot.recovery.restore;
+
+import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+
+/** What the user has said about the cluster that a snapshot comes from. */
+public enum OldCluster {
+  /** The restore makes a copy, which must not disturb it. */
+  RUNS,
+  /** The restore moves it. */
+  IS_GONE,
+  /** The restore treats it as gone, because released scripts rely on that. */
+  UNKNOWN;
+
+  public SnapshotRewriter.Purpose purpose() {
+    return this == RUNS ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
+  }
+}

@@ -1,0 +1,14 @@
+package vaultsnapshot.recovery.restore;
+
+import java.net.URI;
+import java.util.List;
+import vaultsnapshot.recovery.cluster.PauseState;
+
+/**
+ * What a restore has done.
+ *
+ * @param sealed whether the node has sealed itself, so that nothing could be checked
+ * @param nodesToRestart in the right order
+ * @param pause what became of a pause that the snapshot contained
+ */
+public record RestoreResult(boolean sealed, List<URI> nodesToRestart, PauseState pause) {}

@@ -1,0 +1,119 @@
+package vaultsnapshot.recovery.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+final class ClientPauseTest {
+  private static final String CONFIG = "sys/quotas/config";
+  private static final String FIRST = "sys/quotas/rate-limit/first";
+  private static final String SECOND = "sys/quotas/rate-limit/second";
+  private static final String ADDED = "sys/quotas/rate-limit/vault-snapshot-pause";
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final DataApi api = cluster.session().data("");
+  private Map<String, JsonObject> before;
+
+  @BeforeEach
+  void addLimits() {
+    cluster.data().put(FIRST, Json.of("path", "first/", "rate", 10, "inheritable", true));
+    cluster.data().put(SECOND, Json.of("path", "second/", "rate", 20));
+    before = Map.copyOf(cluster.data());
+  }
+
+  @Test
+  void anotherCommandFindsAllThatEndsThePause() throws Exception {
+    pause("ann").begin(api);
+    assertThat(rates()).containsExactly(0.0001, 0.0001, 0.0001);
+    assertThatThrownBy(() -> ClientPause.requireNone(api))
+        .hasMessageContainingAll("ann", "1970-01-01T00:00:00Z", "end-pause");
+
+    assertThat(ClientPause.find(api).orElseThrow().end(api)).isEmpty();
+
+    assertThat(cluster.data()).isEqualTo(before);
+  }
+
+  @Test
+  void pauseOfAnotherCommandStays() throws Exception {
+    ClientPause earlier = pause("ann");
+    pause("bob").begin(api);
+    assertThat(earlier.end(api)).hasSize(3);
+    assertThat(ClientPause.find(api)).map(ClientPause::by).hasValue("bob");
+  }
+
+  /** As Vault 1.5 does. */
+  @Test
+  void noLimitIsLoweredIfTheExemptPathsAreIgnored() {
+    cluster.onWrite(CONFIG, _ -> Optional.of(Json.of()));
+    assertThatThrownBy(() -> pause("ann").begin(api)).hasMessageContaining("exempt paths");
+    assertThat(rates()).containsExactly(10.0, 20.0);
+  }
+
+  @Test
+  void limitThatVaultRefusesAsInheritableIsWrittenWithoutThat() throws Exception {
+    cluster.onWrite(FIRST, limit -> Optional.of(limit).filter(_ -> !limit.has("inheritable")));
+    ClientPause pause = pause("ann");
+    pause.begin(api);
+    assertThat(pause.end(api)).isEmpty();
+    assertThat(rates()).containsExactly(10.0, 20.0);
+  }
+
+  @Test
+  void limitThatCantBeLoweredDoesNotKeepThePause() throws Exception {
+    cluster.onWrite(SECOND, _ -> Optional.empty());
+    ClientPause pause = pause("ann");
+    assertThatThrownBy(() -> pause.begin(api)).hasMessageContaining("can't lower " + SECOND);
+    assertThat(pause.end(api)).isEmpty();
+    assertThat(cluster.data()).isEqualTo(before);
+  }
+
+  @Test
+  void limitThatCantBeRaisedDoesNotKeepTheOthersLow() throws Exception {
+    ClientPause pause = pause("ann");
+    pause.begin(api);
+    cluster.onWrite(FIRST, _ -> Optional.empty());
+
+    assertThat(pause.end(api)).containsExactly(FIRST);
+
+    assertThat(rates()).containsExactly(0.0001, 20.0);
+    assertThat(ClientPause.find(api)).as("for the next try").isPresent();
+  }
+
+  @Test
+  void pauseOfAnOlderVersionIsFoundAndNamed() throws Exception {
+    cluster.data().put(ADDED, Json.of("path", "", "rate", 0.0001));
+    cluster
+        .data()
+        .put(
+            CONFIG,
+            Json.of("rate_limit_exempt_paths", List.of("cubbyhole/vault-snapshot", CONFIG, ADDED)));
+    assertThat(PauseState.afterRestore(api).stuckLimits()).containsExactly(ADDED);
+
+    cluster.data().remove(ADDED);
+    assertThat(ClientPause.find(api)).isEmpty();
+  }
+
+  private ClientPause pause(String user) throws IOException, InterruptedException {
+    return ClientPause.of(RateLimits.read(api), user, Instant.EPOCH);
+  }
+
+  private List<Double> rates() {
+    return Stream.of(FIRST, SECOND, ADDED)
+        .filter(cluster.data()::containsKey)
+        .map(path -> cluster.data().get(path).get("rate").getAsDouble())
+        .toList();
+  }
+}

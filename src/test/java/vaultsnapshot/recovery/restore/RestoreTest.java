@@ -1,0 +1,133 @@
+package vaultsnapshot.recovery.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** Each way in which a restore can end. */
+final class RestoreTest {
+  private static final byte[] SNAPSHOT = new byte[20_000];
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
+  private Restore restore;
+
+  @Test
+  void restoreEndsWhenTheMarkIsGone() throws Exception {
+    cluster.onRestore(() -> cluster.after(Duration.ofSeconds(10), cluster::applySnapshot));
+    run();
+    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(restore.nodesToRestart())
+        .containsExactly(cluster.address(1), cluster.address(2), cluster.address(0));
+  }
+
+  @Test
+  void archiveThatEndsEarlyChangesNothing() throws Exception {
+    restore = new Restore(cluster.session(), cluster.target(), _ -> {}, cluster.time());
+    assertThatThrownBy(() ->
+            restore.apply(() -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false))
+        .hasMessageContaining("too early");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+    assertThat(cluster.restores()).isZero();
+  }
+
+  @Test
+  void nodeThatNoLongerLeadsGetsNothing() {
+    cluster.elect(1);
+    assertThatThrownBy(this::run).hasMessageContaining("no longer leads");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+  }
+
+  @Test
+  void nodeThatGoesOnWithItsOldDataIsNoSuccess() {
+    cluster.onRestore(() -> {});
+    assertThatThrownBy(this::run).hasMessageContaining("still answers with its old data");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void newLeaderShowsAtOnceWhetherTheDataIsBack(boolean replicated) {
+    Instant start = cluster.time().clock().instant();
+    cluster.onRestore(() -> {
+      cluster.stop(0);
+      cluster.after(
+          Duration.ofSeconds(10),
+          () -> {
+            if (replicated) {
+              cluster.applySnapshot();
+            }
+            cluster.elect(2);
+          });
+    });
+
+    Throwable failure = catchThrowable(this::run);
+
+    assertThat(restore.effect()).isEqualTo(replicated ? Effect.APPLIED : Effect.UNCHANGED);
+    assertThat(failure == null).isEqualTo(replicated);
+    assertThat(restore.session().node().address()).isEqualTo(cluster.address(2));
+    assertThat(cluster.time().clock().instant()).isBefore(start.plusSeconds(15));
+  }
+
+  @Test
+  void silenceEndsAfterTenMinutes() {
+    cluster.onRestore(() -> {
+      cluster.stop(0);
+      cluster.after(Duration.ofSeconds(3), () -> cluster.skip(Duration.ofMinutes(10)));
+    });
+    assertThatThrownBy(this::run).hasMessageContaining("within 10 minutes");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+  }
+
+  @Test
+  void sealedNodeWithoutSuccessorIsUnclear() {
+    cluster.onRestore(() -> cluster.seal(0));
+    assertThatThrownBy(this::run).hasMessageContaining("audit device");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+  }
+
+  @Test
+  void sealedNodeWithSuccessorHasChangedNothing() {
+    cluster.onRestore(() -> {
+      cluster.seal(0);
+      cluster.elect(1);
+    });
+    assertThatThrownBy(this::run).hasMessageContaining(cluster.address(1) + " is active now");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
+  }
+
+  @Test
+  void nodesThatSealThemselvesAreUnsealed() throws Exception {
+    cluster.onRestore(() -> {
+      cluster.applySnapshot();
+      cluster.seal(0);
+      cluster.seal(1);
+    });
+    apply();
+
+    restore.unseal(List.of(new byte[32]));
+
+    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(restore.nodesToRestart()).containsExactly(cluster.address(2));
+  }
+
+  private void run() throws IOException, InterruptedException {
+    apply();
+    restore.requireActiveNode();
+  }
+
+  private void apply() throws IOException, InterruptedException {
+    restore = new Restore(cluster.session(), cluster.target(), _ -> {}, cluster.time());
+    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false);
+  }
+}

@@ -1,0 +1,334 @@
+package vaultsnapshot.support.fakes;
+
+import com.google.gson.JsonObject;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.recovery.cluster.ClusterContents;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.contents.Seal;
+
+/**
+ * Answers what a restore and a pause ask, in a time that only passes while they wait. It is for the
+ * endings that take minutes with real servers, or that those can't be made to produce.
+ */
+public final class SimulatedCluster implements AutoCloseable {
+  private static final String CONFIG = "sys/quotas/config";
+  private static final String LIMITS = "sys/quotas/rate-limit";
+  private static final String MARK = "cubbyhole/vault-snapshot";
+
+  private final List<HttpServer> nodes = new ArrayList<>();
+  private final Set<Integer> sealed = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
+  private final Map<String, JsonObject> data = new ConcurrentHashMap<>();
+  private final Map<String, Function<JsonObject, Optional<JsonObject>>> writeRules =
+      new ConcurrentHashMap<>();
+  private final Map<String, String> running = new ConcurrentHashMap<>();
+  private final AtomicLong index = new AtomicLong();
+  private final AtomicInteger restores = new AtomicInteger();
+  private final NavigableMap<Instant, Runnable> events = new ConcurrentSkipListMap<>();
+  private final VaultClient client;
+  private volatile Instant now = Instant.parse("2026-12-01T00:00:00Z");
+  private volatile int leader;
+  private volatile boolean showsRequests = true;
+  private volatile Runnable onRestore = this::applySnapshot;
+  private volatile Runnable onDownload = () -> {};
+
+  /** Starts the nodes. The first one leads. */
+  public SimulatedCluster(int count) {
+    for (int i = 0; i < count; i++) {
+      nodes.add(start(i));
+    }
+    data.put(CONFIG, Json.of("rate_limit_exempt_paths", List.of("own/path")));
+    data.put("auth/token/lookup-self", Json.of("display_name", "root", "ttl", 0, "num_uses", 0));
+    Environment address =
+        new Environment(Map.of("VAULT_ADDR", address(0).toString()), new Problems());
+    client =
+        new VaultClient(
+            VaultVariables.settings(address), Instant.now().plus(Duration.ofMinutes(5)));
+  }
+
+  private HttpServer start(int node) {
+    try {
+      HttpServer server =
+          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+      server.createContext(
+          "/v1/",
+          exchange -> {
+            try (exchange) {
+              answer(node, exchange);
+            }
+          });
+      server.start();
+      return server;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  public URI address(int node) {
+    return URI.create("http://127.0.0.1:" + nodes.get(node).getAddress().getPort());
+  }
+
+  public VaultSession session() {
+    return new VaultSession(
+        client,
+        new ActiveNode(address(0), "id", "2.0.1", 0, "shamir", 1, 1),
+        VaultToken.given(new Secret("token")));
+  }
+
+  public TargetCluster target() throws IOException, InterruptedException {
+    Map<String, URI> standbys = new LinkedHashMap<>();
+    IntStream.range(1, nodes.size()).forEach(node -> standbys.put("node" + node, address(node)));
+    return new TargetCluster(
+        session().node(),
+        address(0),
+        standbys,
+        Set.of(),
+        List.of("127.0.0.1"),
+        new ClusterContents(Map.of(), true, Set.of()),
+        new Seal("shamir", "", ByteBuffer.allocate(0)),
+        true,
+        new PluginCatalog(session()));
+  }
+
+  /**
+   * Returns the simulated time. Each pause lasts a second at least, so that long waits need few
+   * requests.
+   */
+  public Polling time() {
+    return new Polling(
+        () -> now,
+        duration -> {
+          if (Thread.interrupted()) {
+            throw new InterruptedException();
+          }
+          now = now.plus(duration).plusSeconds(duration.isZero() ? 0 : 1);
+          while (!events.isEmpty() && !events.firstKey().isAfter(now)) {
+            events.pollFirstEntry().getValue().run();
+          }
+        });
+  }
+
+  public void after(Duration delay, Runnable event) {
+    events.put(now.plus(delay), event);
+  }
+
+  public void skip(Duration time) {
+    now = now.plus(time);
+  }
+
+  /** Replaces what a node does when it has accepted a whole snapshot. */
+  public void onRestore(Runnable action) {
+    onRestore = action;
+  }
+
+  public void onDownload(Runnable action) {
+    onDownload = action;
+  }
+
+  public void applySnapshot() {
+    data.remove(MARK);
+  }
+
+  /** Returns how many whole snapshots the nodes have accepted. */
+  public int restores() {
+    return restores.get();
+  }
+
+  public void seal(int node) {
+    sealed.add(node);
+  }
+
+  public void unseal(int node) {
+    sealed.remove(node);
+  }
+
+  /** Lets only a load balancer answer for the node. */
+  public void stop(int node) {
+    silent.add(node);
+  }
+
+  public void elect(int node) {
+    leader = node;
+  }
+
+  /** Returns the stored data by its paths in the API. */
+  public Map<String, JsonObject> data() {
+    return data;
+  }
+
+  /** Returns the paths of the running requests by their IDs. */
+  public Map<String, String> running() {
+    return running;
+  }
+
+  public void hideRequests() {
+    showsRequests = false;
+  }
+
+  /** A client writes. */
+  public void write() {
+    index.incrementAndGet();
+  }
+
+  /** Decides what is stored when this path is written. Nothing means that Vault refuses it. */
+  public void onWrite(String path, Function<JsonObject, Optional<JsonObject>> rule) {
+    writeRules.put(path, rule);
+  }
+
+  private void answer(int node, HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath().substring("/v1/".length());
+    boolean get = exchange.getRequestMethod().equals("GET");
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    if (silent.contains(node)) {
+      send(exchange, 502, Json.of());
+    } else if (path.equals("sys/seal-status")) {
+      send(
+          exchange,
+          200,
+          Json.of("sealed", sealed.contains(node), "type", "shamir", "cluster_id", "id"));
+    } else if (path.equals("sys/unseal")) {
+      unseal(node);
+      send(exchange, 200, Json.of());
+    } else if (sealed.contains(node)) {
+      send(exchange, 503, Json.of("initialized", true, "errors", List.of("Vault is sealed")));
+    } else if (path.equals("sys/storage/raft/snapshot")) {
+      transfer(exchange, get);
+    } else {
+      switch (path) {
+        case "sys/health" ->
+            send(exchange, node == leader ? 200 : 429, Json.of("initialized", true));
+        case "sys/leader" ->
+            send(
+                exchange,
+                200,
+                Json.of(
+                    "is_self",
+                    node == leader,
+                    "leader_address",
+                    address(leader).toString(),
+                    "raft_applied_index",
+                    index.get()));
+        case "sys/capabilities-self" ->
+            send(
+                exchange,
+                200,
+                Json.of(Json.texts(json(body), "paths").getFirst(), List.of("root")));
+        case "sys/in-flight-req" ->
+            send(exchange, showsRequests ? 200 : 403, showsRequests ? requests() : error());
+        case LIMITS -> send(exchange, 200, Json.of("data", Json.of("keys", limitNames())));
+        default -> store(exchange, path, body);
+      }
+    }
+  }
+
+  private void transfer(HttpExchange exchange, boolean download) throws IOException {
+    if (!download) {
+      restores.incrementAndGet();
+      onRestore.run();
+      send(exchange, 200, Json.of());
+      return;
+    }
+    byte[] snapshot = OpenableSnapshots.read("snapshot.snap");
+    index.set(ArchiveVerifier.verify(new ByteArrayInputStream(snapshot)).meta().index());
+    onDownload.run();
+    exchange.getResponseHeaders().add("Content-Type", "application/gzip");
+    exchange.sendResponseHeaders(200, snapshot.length);
+    exchange.getResponseBody().write(snapshot);
+  }
+
+  private void store(HttpExchange exchange, String path, byte[] body) throws IOException {
+    switch (exchange.getRequestMethod()) {
+      case "GET" ->
+          send(
+              exchange,
+              data.containsKey(path) ? 200 : 404,
+              data.containsKey(path) ? Json.of("data", data.get(path)) : error());
+      case "DELETE" -> {
+        data.remove(path);
+        send(exchange, 200, Json.of());
+      }
+      default -> {
+        Optional<JsonObject> stored = writeRules.getOrDefault(path, Optional::of).apply(json(body));
+        stored.ifPresent(value -> data.put(path, value));
+        write();
+        send(exchange, stored.isPresent() ? 200 : 400, stored.isPresent() ? Json.of() : error());
+      }
+    }
+  }
+
+  private JsonObject requests() {
+    JsonObject all =
+        Json.of("own", Json.of("request_method", "GET", "request_path", "/v1/sys/in-flight-req"));
+    running.forEach(
+        (id, path) -> all.add(id, Json.of("request_method", "PUT", "request_path", "/v1/" + path)));
+    return all;
+  }
+
+  private List<String> limitNames() {
+    return data.keySet().stream()
+        .filter(path -> path.startsWith(LIMITS))
+        .map(path -> path.substring(LIMITS.length() + 1))
+        .toList();
+  }
+
+  private static JsonObject error() {
+    return Json.of("errors", List.of("refused"));
+  }
+
+  private static JsonObject json(byte[] body) {
+    return Json.object(new String(body, StandardCharsets.UTF_8)).orElseThrow();
+  }
+
+  private static void send(HttpExchange exchange, int status, JsonObject body) throws IOException {
+    byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
+    // On a connection that stays open, this server delays each answer by 40 ms.
+    exchange.getResponseHeaders().add("Connection", "close");
+    exchange.sendResponseHeaders(status, bytes.length);
+    exchange.getResponseBody().write(bytes);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    nodes.forEach(node -> node.stop(0));
+  }
+}
