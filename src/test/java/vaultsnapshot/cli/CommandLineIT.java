@@ -27,6 +27,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.LocalAws;
@@ -69,7 +70,7 @@ final class CommandLineIT {
     JsonObject receipt = json(taken);
     assertThat(receipt.get("status").getAsString()).isEqualTo("stored");
     assertThat(receipt.get("cryptoProvider").getAsString())
-        .startsWith("AmazonCorrettoCryptoProvider");
+        .startsWith(Machine.isLinuxOnX86() ? "AmazonCorrettoCryptoProvider" : "SUN");
     assertThat(taken.err()).contains("\"stage\":\"transfer\"");
     assertThat(taken.out() + taken.err()).doesNotContain(openBao.keys().rootToken());
     String key = receipt.get("key").getAsString();

@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Relay;
@@ -25,6 +26,7 @@ final class DnsNameIT {
 
   @Test
   void leaderIsFoundAtAnyIpAddress() throws IOException {
+    Machine.assumeLinux("more loopback addresses than 127.0.0.1");
     Path hosts =
         Files.writeString(
             folder.resolve("hosts"),

@@ -32,6 +32,7 @@ import vaultsnapshot.cli.CommandLineProcess.Running;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -205,6 +206,7 @@ final class OpenIT {
     assertThat(folders).hasSize(1);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folders.getFirst())))
         .isEqualTo("rwx------");
+    Machine.assumeLinux("/proc");
     List<String> variables = new ArrayList<>();
     for (ProcessHandle process : serverProcesses()) {
       variables.add(Files.readString(Path.of("/proc/" + process.pid() + "/environ")));

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.support.Machine;
 
 final class RepackedFileTest {
   private static final Path SNAPSHOT = Path.of("src/test/resources/openbao-2.7.2/snapshot.snap");
@@ -36,6 +38,9 @@ final class RepackedFileTest {
         "base64 < ../original > \"it's one.snap\""
       })
   void repackedSnapshotCanBeRepaired(String command) throws Exception {
+    Stream.of("zip", "xz", "zstd", "bzip2")
+        .filter(program -> (" " + command).contains(" " + program + " "))
+        .forEach(Machine::assumeProgram);
     Path work = Files.createDirectory(folder.resolve("work"));
     Files.copy(SNAPSHOT, folder.resolve("original"));
     run(work, command);

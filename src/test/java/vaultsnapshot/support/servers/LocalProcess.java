@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import vaultsnapshot.support.Machine;
 
 /** A server process with a log file. */
 final class LocalProcess implements AutoCloseable {
@@ -91,6 +92,7 @@ final class LocalProcess implements AutoCloseable {
 
   /** Makes writes fail beyond this size of a file. */
   void limitFileSize(long bytes) {
+    Machine.assumeLinux("the program prlimit");
     run("prlimit", "--pid=" + process.pid(), "--fsize=" + bytes);
   }
 

@@ -3,8 +3,6 @@ package vaultsnapshot.support.servers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,9 +58,9 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /** PostgreSQL refuses to run as root. In a namespace of its own, root has another number. */
-  private static List<String> asOrdinaryUser(String program) throws IOException {
+  private static List<String> asOrdinaryUser(String program) {
     String path = InstalledTools.postgresql().resolve(program).toString();
-    boolean isRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+    boolean isRoot = System.getProperty("user.name").equals("root");
     return isRoot ? List.of("unshare", "--user", "--map-user=1000", path) : List.of(path);
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
+import vaultsnapshot.support.Machine;
 
 /** Runs commands in a terminal and types the answers to their questions. */
 public final class Terminal {
@@ -29,6 +30,7 @@ public final class Terminal {
    */
   public String run(String commands, Function<String, String> answers)
       throws IOException, InterruptedException {
+    Machine.assumeLinux("the programs script and timeout");
     Path script = Files.writeString(folder.resolve("commands"), commands);
     ProcessBuilder builder =
         new ProcessBuilder(
