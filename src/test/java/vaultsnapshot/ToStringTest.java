@@ -13,6 +13,7 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
@@ -172,16 +174,20 @@ final class ToStringTest {
       case "Content" -> (Content<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};
       case "Function" -> Function.identity();
+      case "SortedMap" -> new TreeMap<>(Map.of("key", CANARY.getBytes(StandardCharsets.UTF_8)));
       case "Map" -> Map.of("key", sample(arguments[1]));
       default -> throw new AssertionError("Add a sample for " + type);
     };
   }
 
   private static Object sample(Class<?> type) throws ReflectiveOperationException {
+    if (type.equals(byte[].class)) {
+      return CANARY.getBytes(StandardCharsets.UTF_8);
+    }
     if (type.isEnum()) {
       return type.getEnumConstants()[0];
     }
-    if (type.isSealed()) {
+    if (type.isSealed() && !SAMPLES.containsKey(type)) {
       Class<?>[] subclasses = type.getPermittedSubclasses();
       return sample(
           Arrays.stream(subclasses)

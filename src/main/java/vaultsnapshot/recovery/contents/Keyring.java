@@ -36,6 +36,12 @@ public final class Keyring implements AutoCloseable {
   private record Stored(@SerializedName("Keys") List<Key> keys) {}
 
   private record Key(@SerializedName("Term") int term, @SerializedName("Value") String value) {
+    /** Leaves out the key. */
+    @Override
+    public String toString() {
+      return "key " + term;
+    }
+
     byte[] bytes(String entryKey) throws ExplainedException {
       try {
         return Base64.getDecoder().decode(value);
