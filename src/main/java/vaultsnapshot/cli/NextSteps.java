@@ -50,6 +50,7 @@ final class NextSteps {
     if (comparison.newCluster() && !rewritten) {
       return completeNewCluster(comparison, result.sealed())
           + "\n"
+          + (result.sealed() ? "" : RestoreTexts.mounts(result.mounts()))
           + pause(plan, result).stripTrailing();
     }
     String report = RestoreTexts.report(plan.replacement().report());
@@ -60,7 +61,9 @@ final class NextSteps {
       %s operator raft list-peers\
     """
         .formatted(
-            (report.isEmpty() ? "Restored.\n" : "Restored, except for this:\n" + report)
+            headline(result, report)
+                + report
+                + RestoreTexts.mounts(result.mounts())
                 + pause(plan, result)
                 + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
             restarts(comparison, result.nodesToRestart()),
@@ -69,6 +72,13 @@ final class NextSteps {
                 : "Log in with a token or user from before the snapshot.",
             word(comparison.target().address()),
             comparison.target().program());
+  }
+
+  private static String headline(RestoreResult result, String report) {
+    if (!result.isUsable()) {
+      return "The cluster has the snapshot's data, but clients can't use all of it yet.\n";
+    }
+    return report.isEmpty() ? "Restored.\n" : "Restored, except for this:\n";
   }
 
   /** Returns whole lines about a pause of {@code recover} that the snapshot contains. */

@@ -33,6 +33,7 @@ final class RecoverTexts {
         .append(list("Missing in Vault", plan.items(Action.ADD)))
         .append(list("Different, and will be replaced", plan.items(Action.REPLACE)))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
+        .append(lost(plan.lostFields()))
         .append("The same: ")
         .append(plan.same());
     if (plan.writes().isEmpty() && plan.wholeMounts().isEmpty()) {
@@ -58,7 +59,7 @@ final class RecoverTexts {
         .formatted(
             count(plan, result),
             leftOut(plan),
-            unchanged(plan, result.expiring()),
+            unchanged(plan, result.expiring()) + lost(result.lostFields()),
             plan.hasFolder() ? earlier : "")
         .strip();
   }
@@ -119,6 +120,16 @@ final class RecoverTexts {
   private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
     return list("Different. To replace them, add --overwrite", plan.items(Action.KEEP))
         + list("The same, but Vault will delete them", expiring);
+  }
+
+  private static String lost(Map<String, List<String>> fields) {
+    StringBuilder text =
+        new StringBuilder(fields.isEmpty() ? "" : "These settings can't come back:\n");
+    fields.forEach((path, names) ->
+        text.append("  ")
+            .append(Printable.line(path + ": " + String.join(", ", names)))
+            .append("\n"));
+    return text.toString();
   }
 
   private static String leftOut(RecoveryPlan plan) {

@@ -171,7 +171,7 @@ final class RestoreCommand implements Callable<Integer> {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
         Replacement rewritten =
             RewrittenRestore.prepare(
-                source, target, oldCluster.purpose(), comparison.target().plugins()::has);
+                source, target, oldCluster.purpose(), comparison.target().plugins());
         return askAndRestore(
             cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, rewritten));
       }
@@ -246,6 +246,6 @@ final class RestoreCommand implements Callable<Integer> {
     if (plan.oldCluster() != OldCluster.RUNS && usesBucket) {
       context.print(NextSteps.otherSnapshot(comparison, begin));
     }
-    return result.pause().mayBePaused() ? ExitCode.FAILED : ExitCode.SUCCESS;
+    return result.isUsable() ? ExitCode.SUCCESS : ExitCode.FAILED;
   }
 }

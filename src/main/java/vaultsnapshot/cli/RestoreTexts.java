@@ -2,11 +2,15 @@ package vaultsnapshot.cli;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.Seal;
@@ -84,13 +88,33 @@ final class RestoreTexts {
             otherServer(comparison, replacement),
             sealable(plan))
         + report(replacement.report())
-        + row("Needed", needed(comparison));
+        + row("Needed", needed(comparison), String.join("\n", plan.needs()));
   }
 
   /** Returns whole lines that name what won't work as before. */
   static String report(RewriteReport report) {
-    return row("Left out", report.leftOut().toArray(String[]::new))
+    return row("Wider", report.wider().toArray(String[]::new))
+        + row("Left out", report.leftOut().toArray(String[]::new))
         + row("To do", report.tasks().toArray(String[]::new));
+  }
+
+  /** Returns whole lines about the mounts that don't answer or couldn't be asked. */
+  static String mounts(MountCheck check) {
+    List<String> silent = new ArrayList<>();
+    check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
+    if (!silent.isEmpty()) {
+      silent.add(
+          "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
+    }
+    String where =
+        check.unchecked().contains("")
+            ? ""
+            : " in " + Printable.line(String.join(", ", check.unchecked()));
+    return row("No answer", silent.toArray(String[]::new))
+        + (check.unchecked().isEmpty()
+            ? ""
+            : "It wasn't checked whether the engines and login methods%s answer, because your token can't list them now.\n"
+                .formatted(where));
   }
 
   /** Returns the texts below each other beside their label, or nothing if all are empty. */

@@ -46,9 +46,9 @@ final class EverythingArrivesIT {
   private static final Map<Product, String> ONLY_IN =
       Map.of(
           VAULT,
-              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/special|sys/locked-users",
+              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/(special|restricted)|sys/locked-users",
           OPENBAO,
-              "team/.*|.*/(special|ending)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file|sys/locked-users");
+              "team/.*|.*/(special|ending|restricted)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file|sys/locked-users");
 
   private static final String NOT_IN_COPY =
       "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(child|orphan|periodic))|sys/audit/file";
@@ -131,6 +131,9 @@ final class EverythingArrivesIT {
       assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(404);
 
       String moved = restore(from, target, target.keys().rootToken(), "--move");
+      assertThat(moved.matches("(?s).*\nWider [^\n]*(\n +[^\n]*)*sys/policies/acl/restricted.*"))
+          .as(moved)
+          .isEqualTo(from != to);
       assertDifferences(from, to, admin, moved, "");
       assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(bothOpenBao ? 200 : 404);
       assertThat(admin.statusOf("sys/quotas/rate-limit/special")).hasValue(bothOpenBao ? 200 : 404);
@@ -162,6 +165,8 @@ final class EverythingArrivesIT {
                 "transit/",
                 "sys/policies/acl/reader",
                 "sys/policies/acl/special",
+                "sys/policies/acl/restricted",
+                from == OPENBAO ? "sys/policies/acl/ending" : "sys/policies/acl/reader",
                 "--snapshot",
                 original.snapshot());
     List<Difference> differences =
@@ -169,9 +174,16 @@ final class EverythingArrivesIT {
             .filter(difference ->
                 difference
                     .path()
-                    .matches("kv1/.*|transit/keys/(?!ending).*|sys/policies/acl/(reader|special)"))
+                    .matches(
+                        "kv1/.*|transit/keys/(?!ending).*|sys/policies/acl/(reader|special|ending)"))
             .toList();
-    assertNamed(differences, done.err(), from == to ? "" : ONLY_IN.get(from));
+    assertThat(done.out().matches("(?s).*acl/restricted: [^\n]*allows more than before.*"))
+        .as(done.out())
+        .isEqualTo(from != to);
+    assertNamed(
+        differences,
+        done.err() + done.out().replaceFirst("(?s).*?(?=These settings can't|$)", ""),
+        from == to ? "" : ONLY_IN.get(from));
     assertThat(done.exitCode())
         .as(done.err())
         .isEqualTo(from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
@@ -252,7 +264,9 @@ final class EverythingArrivesIT {
       Product from, Product to, BaoApi admin, String output, String allowed) {
     // The other lines name whole engines for other reasons.
     String report =
-        output.replaceFirst("(?s).*?(?=Left out|To do|$)", "").replaceAll("Until you change.*", "");
+        output
+            .replaceFirst("(?s).*?(?=Wider|Left out|To do|$)", "")
+            .replaceAll("(Until you change|Each node).*", "");
     assertNamed(
         ORIGINALS.get(from).data().differences(admin),
         report,

@@ -72,6 +72,24 @@ public record DataApi(
         .orElse(List.of());
   }
 
+  /** Fails unless the engine or login method at this path returns its help. */
+  public void requireHelp(String mount) throws VaultException, InterruptedException {
+    VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));
+    if (response.status() != 200) {
+      throw response.failure("");
+    }
+  }
+
+  /** Like {@link #read}, for one version of what the path names. */
+  public Optional<JsonObject> read(String path, String version)
+      throws VaultException, InterruptedException {
+    return read(
+        request(
+            VaultOperation.READ_SECRET,
+            path,
+            "?version=" + URLEncoder.encode(version, StandardCharsets.UTF_8)));
+  }
+
   /** Like {@link #list}, but also returns all names below these. Only OpenBao can do that. */
   public List<String> scan(String path) throws VaultException, InterruptedException {
     return read(request(VaultOperation.READ_SECRET, path, "?scan=true"))

@@ -2,13 +2,17 @@ package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.recovery.contents.rewrite.Plugin;
 
 /** The plugins of a cluster, built in or registered. */
-public final class PluginCatalog {
+public final class PluginCatalog implements Plugin.Catalog {
   /** The policy that allows a token to read it. */
   public static final String POLICY = "path \"sys/plugins/catalog\" { capabilities = [\"read\"] }";
 
@@ -23,9 +27,35 @@ public final class PluginCatalog {
     return catalog.isPresent();
   }
 
-  /** Returns whether it has a plugin such as {@code auth/ldap}. An unknown catalog has all. */
-  public boolean has(String plugin) {
-    String[] kindAndName = plugin.split("/", 2);
-    return catalog.isEmpty() || Json.texts(catalog.get(), kindAndName[0]).contains(kindAndName[1]);
+  /** An unknown catalog has all plugins, so that no data is left out. */
+  @Override
+  public boolean has(Plugin plugin) {
+    return catalog.isEmpty() || versions(plugin.name()).contains(plugin.version());
+  }
+
+  @Override
+  public Set<String> versions(String name) {
+    if (catalog.isEmpty()) {
+      return Set.of("");
+    }
+    // Versions came with Vault 1.12. Vault shows a plugin that has one only in this list.
+    if (catalog.get().has("detailed")) {
+      return detailed()
+          .filter(plugin -> plugin.name().equals(name))
+          .map(Plugin::version)
+          .collect(Collectors.toSet());
+    }
+    String[] kindAndName = name.split("/", 2);
+    return Json.texts(catalog.get(), kindAndName[0]).contains(kindAndName[1])
+        ? Set.of("")
+        : Set.of();
+  }
+
+  private Stream<Plugin> detailed() {
+    return Json.objects(catalog.orElseGet(JsonObject::new), "detailed").stream()
+        .map(entry ->
+            new Plugin(
+                Json.text(entry, "type").orElse("") + "/" + Json.text(entry, "name").orElse(""),
+                Json.text(entry, "version").orElse("")));
   }
 }

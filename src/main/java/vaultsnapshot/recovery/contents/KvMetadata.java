@@ -24,20 +24,43 @@ public final class KvMetadata {
   /** A missing time is {@link Instant#EPOCH}. */
   private record Version(long number, Instant created, Instant deletion, boolean destroyed) {}
 
-  /** The settings that secrets and engines have in common. */
-  private record Settings(long maxVersions, boolean casRequired, long deleteAfterSeconds) {
+  /**
+   * The settings that secrets and engines have in common.
+   *
+   * @param unknown the numbers of the fields that a newer version has added
+   */
+  private record Settings(
+      long maxVersions,
+      boolean casRequired,
+      long deleteAfterSeconds,
+      boolean metadataCasRequired,
+      List<Integer> unknown) {
     Settings(ProtobufMessage message, int firstField) {
       this(
           message.number(firstField),
           message.number(firstField + 1) > 0,
-          message.message(firstField + 2).number(1));
+          message.message(firstField + 2).number(1),
+          requiresMetadataCas(message),
+          // After the settings, a secret has its custom metadata, and in Vault who changed it last.
+          // OpenBao's own fields are 400 and 401.
+          message.fieldNumbers(
+              field -> field > (firstField == 1 ? 3 : 11) && field != 400 && field != 401));
     }
 
     JsonObject json() {
-      return Json.of(
-          "max_versions", maxVersions,
-          "cas_required", casRequired,
-          "delete_version_after", duration(deleteAfterSeconds));
+      JsonObject json =
+          Json.of(
+              "max_versions",
+              maxVersions,
+              "cas_required",
+              casRequired,
+              "delete_version_after",
+              duration(deleteAfterSeconds),
+              "metadata_cas_required",
+              Optional.of(true).filter(_ -> metadataCasRequired));
+      // No server shows these, so a recovery names them as lost.
+      unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
+      return json;
     }
   }
 
@@ -141,6 +164,11 @@ public final class KvMetadata {
    */
   public static JsonObject settings(ProtobufMessage message, int firstField) {
     return new Settings(message, firstField).json();
+  }
+
+  /** Reads a setting that only OpenBao has, from a secret's metadata or an engine's settings. */
+  public static boolean requiresMetadataCas(ProtobufMessage message) {
+    return message.number(400) > 0;
   }
 
   /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */

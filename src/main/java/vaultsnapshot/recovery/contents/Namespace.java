@@ -84,7 +84,7 @@ public final class Namespace {
     return snapshot.entries().containsKey(folder + Keyring.ENTRY);
   }
 
-  boolean isOfOpenBao() {
+  public boolean isOfOpenBao() {
     return ServerVersion.isOpenBao(snapshot.entries().keySet());
   }
 

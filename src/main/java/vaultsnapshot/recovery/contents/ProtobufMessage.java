@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** Reads a protobuf message. Fields have numbers, and missing fields are 0 or empty. */
@@ -65,6 +66,17 @@ public final class ProtobufMessage {
     } catch (BufferUnderflowException | DateTimeException | ArithmeticException otherFormat) {
       throw StoredJson.unknownForm(name);
     }
+  }
+
+  /** Returns the numbers of those fields of the message that match. */
+  public List<Integer> fieldNumbers(IntPredicate wanted) {
+    List<Integer> numbers = new ArrayList<>(0);
+    for (Field field : fields) {
+      if (wanted.test(field.tag() >>> 3)) {
+        numbers.add(field.tag() >>> 3);
+      }
+    }
+    return List.copyOf(numbers);
   }
 
   public long number(int field) {

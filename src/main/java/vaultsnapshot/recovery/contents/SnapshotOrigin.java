@@ -51,6 +51,11 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     return ServerVersion.newest(coreKeys);
   }
 
+  /** Returns the keys of the entries in {@code core/}. */
+  public Set<String> coreKeys() {
+    return coreKeys;
+  }
+
   public boolean isOpenBao() {
     return ServerVersion.isOpenBao(coreKeys);
   }

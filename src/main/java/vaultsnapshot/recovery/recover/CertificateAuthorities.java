@@ -1,10 +1,11 @@
 package vaultsnapshot.recovery.recover;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,57 +13,34 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.StoredJson;
+import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
+import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 
 /** The CA certificates of a PKI engine, with their keys, and the engine's roles. */
 final class CertificateAuthorities implements Items {
-  private static final Pattern ENTRIES =
+  static final Pattern ENTRIES =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 
   private static final String CA_MISSING = "Its CA is missing. Recover that first.";
 
-  /** What an issuer may do, by the bits of its stored field {@code usage}. */
-  private static final Map<Integer, String> USAGES =
-      Map.of(2, "issuing-certificates", 4, "crl-signing", 8, "ocsp-signing");
-
-  /** What happens if a certificate would live longer than its CA, by the stored number. */
-  private static final Map<Long, String> NOT_AFTER =
-      Map.of(0L, "err", 1L, "truncate", 2L, "permit");
-
-  /** How a CA signs its revocation lists, by the stored number. Ed25519 has only one way. */
-  private static final Map<Long, String> SIGNATURES =
-      Map.of(
-          4L,
-          "SHA256WithRSA",
-          5L,
-          "SHA384WithRSA",
-          6L,
-          "SHA512WithRSA",
-          10L,
-          "ECDSAWithSHA256",
-          11L,
-          "ECDSAWithSHA384",
-          12L,
-          "ECDSAWithSHA512",
-          13L,
-          "SHA256WithRSAPSS",
-          14L,
-          "SHA384WithRSAPSS",
-          15L,
-          "SHA512WithRSAPSS");
+  /** The fields of a key that are written, and then those that the server computes. */
+  private static final Set<String> KEY_FIELDS =
+      Set.of("name", "private_key", "id", "private_key_type", "public_key");
 
   private final DataApi api;
+  private final Products products;
+  private final Map<String, JsonObject> entries;
   private final String engine;
   private final LiveEngine live;
-  private final Map<String, JsonObject> entries;
+
+  /** The snapshot's issuers by their IDs. */
+  private final Map<String, StoredIssuer> issuers = new TreeMap<>();
 
   /** Whether the CA that issued by default comes back as such. */
   private final boolean hasNoDefault;
@@ -73,24 +51,44 @@ final class CertificateAuthorities implements Items {
   /** Vault gives imported keys new IDs, and another key can have the same name. */
   private final Set<JsonObject> importedKeys = ConcurrentHashMap.newKeySet();
 
-  CertificateAuthorities(DataApi api, Namespace snapshot, Mount engine, LiveEngine live)
+  /**
+   * @param entries those of the snapshot that match {@link #ENTRIES}
+   * @param engine the engine's path in the snapshot
+   */
+  CertificateAuthorities(
+      DataApi api,
+      Products products,
+      Map<String, JsonObject> entries,
+      String engine,
+      LiveEngine live)
       throws IOException, InterruptedException {
     this.api = api;
-    this.engine = engine.path();
+    this.products = products;
+    this.entries = entries;
+    this.engine = engine;
     this.live = live;
-    entries = snapshot.entries(engine, ENTRIES);
-    if (entries("config/issuer/").isEmpty() && entries.containsKey("config/ca_bundle")) {
+    for (Map.Entry<String, JsonObject> entry : entries("config/issuer/").entrySet()) {
+      issuers.put(
+          entry.getKey(),
+          StoredJson.read(
+              engine + "issuer/" + entry.getKey(), entry.getValue(), StoredIssuer.class));
+    }
+    if (issuers.isEmpty() && entries.containsKey("config/ca_bundle")) {
       throw new ExplainedException(
           "The CA of %s is stored as before Vault 1.11, so it can't be recovered."
-              .formatted(engine.path()));
+              .formatted(engine));
     }
     if (live.exists()) {
       for (String id : api.list(live.path() + "issuers")) {
-        api.read(live.path() + "issuer/" + id)
-            .ifPresent(issuer -> liveIssuers.put(certificate(issuer), issuer));
+        readLiveIssuer(id);
       }
     }
-    hasNoDefault = !live.exists() || liveDefault().isEmpty();
+    hasNoDefault = !live.exists() || text(liveConfig(), "default").isEmpty();
+  }
+
+  private void readLiveIssuer(String id) throws IOException, InterruptedException {
+    api.read(live.path() + "issuer/" + id)
+        .ifPresent(issuer -> liveIssuers.put(text(issuer, "certificate").strip(), issuer));
   }
 
   private Map<String, JsonObject> entries(String folder) {
@@ -103,50 +101,63 @@ final class CertificateAuthorities implements Items {
     return found;
   }
 
-  private static String certificate(JsonObject issuer) {
-    return issuer.get("certificate").getAsString().strip();
+  private static String text(JsonObject json, String field) {
+    return Json.text(json, field).orElse("");
   }
 
-  private static Optional<String> name(JsonObject entry) {
-    return Json.text(entry, "name").filter(name -> !name.isEmpty());
+  private static Optional<String> name(JsonObject key) {
+    return Json.text(key, "name").filter(name -> !name.isEmpty());
   }
 
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     Map<String, JsonObject> keys = entries("config/key/");
     Map<String, JsonObject> pending = new TreeMap<>(keys);
-    for (Map.Entry<String, JsonObject> issuer : entries("config/issuer/").entrySet()) {
-      JsonObject entry = issuer.getValue();
-      String id = issuer.getKey();
-      Optional<JsonObject> key = Json.text(entry, "key_id").map(keys::get);
-      Json.text(entry, "key_id").ifPresent(pending::remove);
+    // A chain can only name CAs that exist, and those have shorter chains.
+    for (StoredIssuer issuer :
+        issuers.values().stream()
+            .sorted(Comparator.comparingInt(each -> each.manualChain().size()))
+            .toList()) {
+      Optional<JsonObject> key = issuer.keyId().map(keys::get);
+      issuer.keyId().ifPresent(pending::remove);
       receiver.accept(
           new Item(
-              engine + "issuer/" + name(entry).orElse(id),
-              _ -> compareIssuer(entry, key),
-              _ -> writeIssuer(id, entry, key)));
+                  engine + "issuer/" + issuer.name().orElse(issuer.id()),
+                  _ -> compareIssuer(issuer, key),
+                  _ -> writeIssuer(issuer, key))
+              .losing(() -> issuer.lost(entryOf(issuer), products.toOpenBao()))
+              .losing(() -> StoredFields.otherThan(KEY_FIELDS, key.orElse(Json.of()))));
     }
-    Optional<JsonObject> defaultIssuer =
-        Json.text(issuersConfig(), "default").map(entries("config/issuer/")::get);
-    if (defaultIssuer.isPresent() && !hasNoDefault) {
-      JsonObject issuer = defaultIssuer.get();
+    StoredIssuer defaultIssuer = issuers.get(text(issuersConfig(), "default"));
+    if (defaultIssuer != null && !hasNoDefault) {
       receiver.accept(
           new Item(
-              engine + "config/issuers", _ -> compareDefault(issuer), _ -> makeDefault(issuer)));
+              engine + "config/issuers",
+              _ -> compareDefault(defaultIssuer),
+              _ -> makeDefault(defaultIssuer)));
     }
     // A key without a certificate waits until another CA has signed its request.
     for (Map.Entry<String, JsonObject> entry : pending.entrySet()) {
       JsonObject key = entry.getValue();
       String path = engine + "key/" + name(key).orElse(entry.getKey());
-      receiver.accept(new Item(path, _ -> compareKey(entry.getKey(), key), _ -> importKey(key)));
+      receiver.accept(
+          new Item(path, _ -> compareKey(entry.getKey(), key), _ -> importKey(key))
+              .losing(() -> StoredFields.otherThan(KEY_FIELDS, key)));
     }
     for (Map.Entry<String, JsonObject> role : entries("role/").entrySet()) {
-      JsonObject wanted = role(role.getValue());
+      JsonObject wanted = StoredPkiRole.toApi(role.getValue());
+      // These values do what the other product always does.
+      wanted
+          .entrySet()
+          .removeIf(field ->
+              products.fromOpenBao() != products.toOpenBao()
+                  && field.getValue().toString().matches("\"(permit|json-csr)\""));
       receiver.accept(
           new Item(
-              engine + "roles/" + role.getKey(),
-              target -> compareRole(target, wanted),
-              target -> writeRole(target, wanted)));
+                  engine + "roles/" + role.getKey(),
+                  target -> compareRole(target, wanted),
+                  target -> writeRole(target, wanted))
+              .losing(() -> products.lostOptions(ProductOptions.PKI_ROLE, role.getValue())));
     }
   }
 
@@ -156,33 +167,43 @@ final class CertificateAuthorities implements Items {
     return true;
   }
 
+  private JsonObject entryOf(StoredIssuer issuer) {
+    return entries.getOrDefault("config/issuer/" + issuer.id(), Json.of());
+  }
+
   private JsonObject issuersConfig() {
-    return entries.getOrDefault("config/issuers", new JsonObject());
+    return entries.getOrDefault("config/issuers", Json.of());
   }
 
-  private Optional<String> liveDefault() throws IOException, InterruptedException {
-    return api.read(live.path() + "config/issuers")
-        .flatMap(config -> Json.text(config, "default"))
-        .filter(id -> !id.isEmpty());
+  private JsonObject liveConfig() throws IOException, InterruptedException {
+    return api.read(live.path() + "config/issuers").orElse(Json.of());
   }
 
-  private Optional<String> liveId(JsonObject issuer) {
-    return Optional.ofNullable(liveIssuers.get(certificate(issuer)))
+  /** A recovered CA has a new ID. */
+  private Optional<String> liveId(String oldId) {
+    return Optional.ofNullable(issuers.get(oldId))
+        .map(issuer -> liveIssuers.get(issuer.certificate()))
         .flatMap(found -> Json.text(found, "issuer_id"));
   }
 
-  private Difference compareDefault(JsonObject issuer) throws IOException, InterruptedException {
-    return liveId(issuer).isPresent() && liveId(issuer).equals(liveDefault())
-        ? Difference.SAME
-        : Difference.ofSettings(
-            List.of("another CA is the default now, and issues the certificates"));
+  private Difference compareDefault(StoredIssuer issuer) throws IOException, InterruptedException {
+    JsonObject present = liveConfig();
+    if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
+      return Difference.ofSettings(
+          List.of("another CA is the default now, and issues the certificates"));
+    }
+    return Difference.ofSettings(defaultConfig(issuer), present);
   }
 
-  private void makeDefault(JsonObject issuer) throws IOException, InterruptedException {
+  private JsonObject defaultConfig(StoredIssuer issuer) throws ExplainedException {
     JsonObject config = issuersConfig().deepCopy();
     config.addProperty(
-        "default", liveId(issuer).orElseThrow(() -> new ExplainedException(CA_MISSING)));
-    api.write(live.path() + "config/issuers", config);
+        "default", liveId(issuer.id()).orElseThrow(() -> new ExplainedException(CA_MISSING)));
+    return config;
+  }
+
+  private void makeDefault(StoredIssuer issuer) throws IOException, InterruptedException {
+    api.write(live.path() + "config/issuers", defaultConfig(issuer));
   }
 
   private Difference compareKey(String id, JsonObject key)
@@ -195,8 +216,7 @@ final class CertificateAuthorities implements Items {
   private Difference compareRole(String target, JsonObject role)
       throws IOException, InterruptedException {
     return api.read(target)
-        .map(
-            present -> Difference.ofSettings(EngineSettings.changes(withLiveIssuer(role), present)))
+        .map(present -> Difference.ofSettings(withLiveIssuer(role), present))
         .orElse(Difference.MISSING);
   }
 
@@ -208,62 +228,87 @@ final class CertificateAuthorities implements Items {
     api.write(target, body);
   }
 
-  /** A role can name its CA by an ID, and a recovered CA has a new one. A missing CA has null. */
+  /** A role can name its CA by an ID. A missing CA has null. */
   private JsonObject withLiveIssuer(JsonObject role) {
     JsonObject changed = role.deepCopy();
-    Json.text(role, "issuer_ref")
-        .map(id -> entries.get("config/issuer/" + id))
-        .map(issuer -> liveIssuers.getOrDefault(certificate(issuer), new JsonObject()))
-        .ifPresent(issuer -> changed.add("issuer_ref", issuer.get("issuer_id")));
+    String reference = text(role, "issuer_ref");
+    if (issuers.containsKey(reference)) {
+      changed.addProperty("issuer_ref", liveId(reference).orElse(null));
+    }
     return changed;
   }
 
   /** The same certificate without its key can't issue certificates, so the key is missing. */
-  private Difference compareIssuer(JsonObject entry, Optional<JsonObject> key) {
-    if (name(entry).isPresent()
-        && liveIssuers.values().stream()
+  private Difference compareIssuer(StoredIssuer issuer, Optional<JsonObject> key) {
+    if (issuer.name().isPresent()
+        && liveIssuers.entrySet().stream()
             .anyMatch(other ->
-                Json.text(other, "issuer_name").equals(name(entry))
-                    && !certificate(other).equals(certificate(entry)))) {
+                Json.text(other.getValue(), "issuer_name").equals(issuer.name())
+                    && !other.getKey().equals(issuer.certificate()))) {
       return Difference.because(
           "Vault has another CA with this name. Rename that one first: vault patch %s issuer_name=NEW_NAME"
-              .formatted(Printable.shellWord(live.path() + "issuer/" + name(entry).get())));
+              .formatted(Printable.shellWord(live.path() + "issuer/" + issuer.name().get())));
     }
-    return Optional.ofNullable(liveIssuers.get(certificate(entry)))
-        .filter(issuer -> key.isEmpty() || !issuer.get("key_id").getAsString().isEmpty())
-        .map(issuer -> Difference.ofSettings(EngineSettings.changes(issuerSettings(entry), issuer)))
-        .orElse(Difference.MISSING);
+    JsonObject present = liveIssuers.get(issuer.certificate());
+    if (present == null || (key.isPresent() && text(present, "key_id").isEmpty())) {
+      return Difference.MISSING;
+    }
+    boolean isRevoked = Json.flag(present, "revoked").orElse(false);
+    if (isRevoked && !issuer.revoked().orElse(false)) {
+      return Difference.because("It was revoked since, and Vault can't undo that.");
+    }
+    Difference settings =
+        Difference.ofSettings(issuer.settings(entryOf(issuer), products.toOpenBao()), present);
+    List<String> changes = new ArrayList<>(settings.remarks());
+    if (!liveChain(issuer).equals(Optional.of(Json.texts(present, "manual_chain")))) {
+      changes.add("change manual_chain");
+    }
+    if (!isRevoked && issuer.revoked().orElse(false)) {
+      changes.add("revoke it");
+    }
+    return Difference.ofSettings(changes).losing(settings.lost());
   }
 
-  private void writeIssuer(String oldId, JsonObject entry, Optional<JsonObject> key)
+  /** Returns nothing if a CA of the chain is missing. */
+  private Optional<List<String>> liveChain(StoredIssuer issuer) {
+    List<String> chain = issuer.manualChain().stream().flatMap(id -> liveId(id).stream()).toList();
+    return Optional.of(chain).filter(_ -> chain.size() == issuer.manualChain().size());
+  }
+
+  private void writeIssuer(StoredIssuer issuer, Optional<JsonObject> key)
       throws IOException, InterruptedException {
-    String privateKey = key.flatMap(found -> Json.text(found, "private_key")).orElse("");
-    JsonObject bundle = Json.of("pem_bundle", privateKey + "\n" + certificate(entry));
+    String privateKey = key.map(found -> text(found, "private_key")).orElse("");
+    JsonObject bundle = Json.of("pem_bundle", privateKey + "\n" + issuer.certificate());
     JsonObject imported = api.write(live.path() + "issuers/import/bundle", bundle, bundle);
-    String id = importedIssuer(imported, entry);
-    String issuer = live.path() + "issuer/" + id;
-    JsonObject written = api.write(issuer, issuerSettings(entry));
-    liveIssuers.put(certificate(entry), written);
-    if (hasNoDefault && Json.text(issuersConfig(), "default").equals(Optional.of(oldId))) {
-      makeDefault(entry);
+    // Vault doesn't return the ID of an issuer that only lacked its key.
+    String id =
+        Json.texts(imported, "imported_issuers").stream()
+            .findFirst()
+            .or(() -> liveId(issuer.id()))
+            .orElseThrow(() -> new ExplainedException("Vault didn't import the certificate."));
+    readLiveIssuer(id);
+    JsonObject settings = issuer.settings(entryOf(issuer), products.toOpenBao());
+    settings.asMap().putAll(Json.of("manual_chain", liveChain(issuer)).asMap());
+    JsonObject written = api.write(live.path() + "issuer/" + id, settings);
+    liveIssuers.put(issuer.certificate(), written);
+    if (issuer.revoked().orElse(false)) {
+      api.write(live.path() + "issuer/" + id + "/revoke", Json.of());
+      readLiveIssuer(id);
     }
-    nameKey(written.get("key_id").getAsString(), key.flatMap(CertificateAuthorities::name));
-  }
-
-  /** Vault doesn't return the ID of an issuer that only lacked its key. */
-  private String importedIssuer(JsonObject response, JsonObject issuer) throws IOException {
-    if (response.get("imported_issuers") instanceof JsonArray ids && !ids.isEmpty()) {
-      return ids.get(0).getAsString();
+    if (hasNoDefault && text(issuersConfig(), "default").equals(issuer.id())) {
+      makeDefault(issuer);
     }
-    return liveId(issuer)
-        .orElseThrow(() -> new ExplainedException("Vault didn't import the certificate."));
+    nameKey(text(written, "key_id"), key.flatMap(CertificateAuthorities::name));
+    if (liveChain(issuer).isEmpty()) {
+      throw new ExplainedException(
+          "It is back without its manual_chain, because a CA in that chain is missing. Recover that CA, and then this one again with --overwrite.");
+    }
   }
 
   private void importKey(JsonObject key) throws IOException, InterruptedException {
     // If Vault already has the key, it answers with its ID.
-    JsonObject body = Json.of("pem_bundle", key.get("private_key"));
-    String id = api.write(live.path() + "keys/import", body, body).get("key_id").getAsString();
-    nameKey(id, name(key));
+    JsonObject body = Json.of("pem_bundle", text(key, "private_key"));
+    nameKey(text(api.write(live.path() + "keys/import", body, body), "key_id"), name(key));
     importedKeys.add(key);
   }
 
@@ -283,51 +328,6 @@ final class CertificateAuthorities implements Items {
     api.write(live.path() + "key/" + id, Json.of("key_name", name));
   }
 
-  private static JsonObject issuerSettings(JsonObject entry) {
-    JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
-    Optional<Long> notAfter = Json.wholeNumber(entry, "not_after_behavior");
-    Optional<Long> signature = Json.wholeNumber(entry, "revocation_signature_algorithm");
-    JsonObject settings =
-        Json.of(
-            "issuer_name", name(entry),
-            "usage", Json.wholeNumber(entry, "usage").map(CertificateAuthorities::describeUsage),
-            "leaf_not_after_behavior", notAfter.map(NOT_AFTER::get),
-            "revocation_signature_algorithm", signature.map(SIGNATURES::get),
-            "enable_aia_url_templating", Json.flag(urls, "enable_templating"));
-    for (String name : List.of("issuing_certificates", "crl_distribution_points", "ocsp_servers")) {
-      if (urls.get(name) instanceof JsonArray addresses) {
-        settings.add(name, addresses);
-      }
-    }
-    return settings;
-  }
-
-  /** Like Vault, lists the usages in alphabetical order. */
-  private static String describeUsage(long usage) {
-    return Stream.concat(
-            USAGES.entrySet().stream()
-                .filter(one -> (usage & one.getKey()) != 0)
-                .map(Map.Entry::getValue),
-            Stream.of("read-only"))
-        .sorted()
-        .collect(Collectors.joining(","));
-  }
-
-  /** Converts a role to the form of the API, which has other names and seconds. */
-  private static JsonObject role(JsonObject stored) {
-    Map<String, String> names =
-        Map.of("extended_key_usage_list", "ext_key_usage", "issuer", "issuer_ref");
-    JsonObject role = new JsonObject();
-    for (String name : stored.keySet()) {
-      if (name.endsWith("_duration")) {
-        role.add(name.replaceFirst("(ttl)_duration$", "$1"), Mount.seconds(stored.get(name)));
-      } else if (!name.matches("(max_)?ttl")) {
-        role.add(names.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
-      }
-    }
-    return role;
-  }
-
   @Override
   public Map<String, JsonObject> settings() {
     Map<String, JsonObject> settings = new TreeMap<>();
@@ -341,6 +341,8 @@ final class CertificateAuthorities implements Items {
         .asMap()
         .values()
         .removeIf(new JsonPrimitive("")::equals);
+    // The server computes this field.
+    settings.getOrDefault("config/crl", Json.of()).remove("version");
     return settings;
   }
 

@@ -1,6 +1,9 @@
 package vaultsnapshot.recovery.recover;
 
+import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 
 /**
  * How an item of a snapshot differs from the live cluster. Contains no secrets.
@@ -8,8 +11,24 @@ import java.util.List;
  * @param state what follows from it
  * @param present identifies the present value, so that a later change is noticed
  * @param remarks what changes, or what to know before; for {@link State#FINAL}, why
+ * @param lost the stored fields that Vault won't have, although the item is written
  */
-public record Difference(State state, int present, List<String> remarks) {
+public record Difference(State state, int present, List<String> remarks, List<String> lost) {
+  Difference(State state, int present, List<String> remarks) {
+    this(state, present, remarks, List.of());
+  }
+
+  Difference losing(List<String> fields) {
+    return new Difference(
+        state, present, remarks, Stream.concat(lost.stream(), fields.stream()).distinct().toList());
+  }
+
+  /** Compares settings in the form of the API. */
+  static Difference ofSettings(JsonObject wanted, JsonObject live) {
+    return ofSettings(EngineSettings.changes(wanted, live))
+        .losing(StoredFields.otherThan(live.keySet(), wanted));
+  }
+
   public enum State {
     /** Vault doesn't have the item. */
     MISSING,

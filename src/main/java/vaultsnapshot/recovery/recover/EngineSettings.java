@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 
 /**
  * Compares and writes settings in the form that Vault's API uses.
@@ -19,11 +21,29 @@ import vaultsnapshot.recovery.contents.Mount;
  */
 record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others) {
   /**
-   * A request that puts settings back.
-   *
-   * @param names the settings that differ
+   * The fields of the mount table that {@link MissingEngine} writes, or that the server computes.
    */
-  private record Change(String path, List<String> names, Step write) {}
+  private static final Set<String> KNOWN =
+      Set.of(
+          "table",
+          "path",
+          "type",
+          "description",
+          "config",
+          "options",
+          "local",
+          "seal_wrap",
+          "external_entropy_access",
+          "uuid",
+          "backend_aware_uuid",
+          "accessor",
+          "namespace_id",
+          "tainted",
+          "running_plugin_version",
+          "running_sha256");
+
+  /** A request that puts settings back. */
+  private record Change(String path, Difference difference, Step write) {}
 
   /** Names the settings that Vault has with another value. It lacks those of other versions. */
   static List<String> changes(JsonObject wanted, JsonObject live) {
@@ -34,19 +54,24 @@ record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others)
   }
 
   Item item() {
-    return new Item(engine.path(), this::compare, this::write);
+    List<String> lost = StoredFields.otherThan(KNOWN, engine.description());
+    return new Item(
+        engine.path(), this::compare, this::write, () -> Difference.MISSING.losing(lost));
   }
 
   private Difference compare(String target) throws IOException, InterruptedException {
-    return Difference.ofSettings(
-        changesAt(target).stream().flatMap(change -> change.names().stream()).toList());
+    List<Difference> all = changesAt(target).stream().map(Change::difference).toList();
+    return Difference.ofSettings(all.stream().flatMap(each -> each.remarks().stream()).toList())
+        .losing(all.stream().flatMap(each -> each.lost().stream()).toList());
   }
 
   private void write(String target) throws IOException, InterruptedException {
     List<String> refused = new ArrayList<>();
     for (Change change : changesAt(target)) {
       try {
-        change.write().run();
+        if (change.difference().state() != Difference.State.SAME) {
+          change.write().run();
+        }
       } catch (ExplainedException failure) {
         refused.add(change.path() + ": " + failure.getMessage());
       }
@@ -67,11 +92,11 @@ record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others)
       String path = target + other.getKey();
       all.add(change(path, other.getValue(), api.read(path).orElse(Json.of())));
     }
-    return all.stream().filter(change -> !change.names().isEmpty()).toList();
+    return all;
   }
 
   private Change change(String path, JsonObject wanted, JsonObject live) {
-    return new Change(path, changes(wanted, live), () -> api.write(path, wanted));
+    return new Change(path, Difference.ofSettings(wanted, live), () -> api.write(path, wanted));
   }
 
   /** Leaves out the cluster's data. */

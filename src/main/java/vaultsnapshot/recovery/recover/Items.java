@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.contents.KvSecrets;
 import vaultsnapshot.recovery.contents.Mount;
@@ -26,14 +27,25 @@ interface Items {
   /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
   static @Nullable Reader readerFor(RecoveryRequest request, Namespace snapshot, Mount engine) {
     DataApi api = request.api();
+    Task<Products> products = () -> new Products(snapshot.isOfOpenBao(), api.isOpenBao());
     KvSecrets secrets = snapshot.kvSecrets();
     return switch (engine.type()) {
       case "kv", "generic" ->
           (selection, live) -> KvItems.of(request, secrets, selection, engine, live);
       case "transit" ->
-          (_, _) -> new TransitKeys(api, new TransitBackups(snapshot, engine), engine.path());
-      case "pki" -> (_, live) -> new CertificateAuthorities(api, snapshot, engine, live);
-      case "system", "ns_system" -> (_, _) -> new Policies(api, snapshot.policies());
+          (_, _) ->
+              new TransitKeys(
+                  api, products.run(), new TransitBackups(snapshot, engine), engine.path());
+      case "pki" ->
+          (_, live) ->
+              new CertificateAuthorities(
+                  api,
+                  products.run(),
+                  snapshot.entries(engine, CertificateAuthorities.ENTRIES),
+                  engine.path(),
+                  live);
+      case "system", "ns_system" ->
+          (_, _) -> new Policies(api, products.run(), snapshot.policies());
       default -> null;
     };
   }

@@ -86,7 +86,11 @@ record KvItems(
             new LiveSecret(api, target, engine, engineConfig)
                 .compare(secret.read(), !path.endsWith("/")),
         target -> new LiveSecret(api, target, engine, engineConfig).write(secret.read()),
-        () -> LiveSecret.deletion(secret.read().settings(), engineConfig).stream().toList());
+        () ->
+            new Difference(
+                Difference.State.MISSING,
+                0,
+                LiveSecret.deletion(secret.read().settings(), engineConfig).stream().toList()));
   }
 
   @Override

@@ -18,6 +18,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.contents.KvSecret;
+import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 import vaultsnapshot.recovery.recover.Difference.State;
 
 /** A KV secret in the live cluster, as it was when this object was created. */
@@ -26,7 +27,7 @@ final class LiveSecret {
 
   private static final JsonObject NEW_METADATA =
       Json.object(
-              "{\"max_versions\":0,\"cas_required\":false,\"delete_version_after\":\"0s\",\"custom_metadata\":{}}")
+              "{\"max_versions\":0,\"cas_required\":false,\"delete_version_after\":\"0s\",\"custom_metadata\":{},\"metadata_cas_required\":false}")
           .orElseThrow();
 
   private final DataApi api;
@@ -57,6 +58,12 @@ final class LiveSecret {
    * @param named whether the user named this secret, so that a {@code vault} command may be better
    */
   Difference compare(KvSecret wanted, boolean named) throws IOException, InterruptedException {
+    Set<String> shown = metadata.orElse(NEW_METADATA).keySet();
+    return compareValue(wanted, named).losing(StoredFields.otherThan(shown, wanted.settings()));
+  }
+
+  private Difference compareValue(KvSecret wanted, boolean named)
+      throws IOException, InterruptedException {
     Optional<JsonElement> value = readValue(wanted);
     List<String> changes =
         new ArrayList<>(metadata.isEmpty() ? List.of() : changedSettings(wanted));
@@ -149,7 +156,14 @@ final class LiveSecret {
   private List<String> changedSettings(KvSecret wanted) {
     JsonObject live = metadata.orElse(NEW_METADATA).deepCopy();
     live.add("custom_metadata", Json.objectOrEmpty(live, "custom_metadata"));
-    return EngineSettings.changes(wanted.settings(), live);
+    return EngineSettings.changes(settings(wanted), live);
+  }
+
+  /** Adds the settings that are off. A secret of KV v1 has none, so the present ones stay. */
+  private static JsonObject settings(KvSecret wanted) {
+    JsonObject settings = wanted.settings().isEmpty() ? Json.of() : NEW_METADATA.deepCopy();
+    settings.asMap().putAll(wanted.settings().asMap());
+    return settings;
   }
 
   /** Names the fields, because their values are secret. */
@@ -223,7 +237,14 @@ final class LiveSecret {
     Optional<VaultException> refused = Optional.empty();
     if (!changedSettings(wanted).isEmpty()) {
       try {
-        api.write(engine.apiPath(path, "metadata"), wanted.settings(), wanted.settings());
+        JsonObject body = settings(wanted);
+        // OpenBao can demand the number of the present settings. Vault ignores it.
+        body.addProperty(
+            "metadata_cas",
+            metadata
+                .flatMap(live -> Json.wholeNumber(live, "current_metadata_version"))
+                .orElse(0L));
+        api.write(engine.apiPath(path, "metadata"), body, wanted.settings());
       } catch (VaultException failure) {
         refused = Optional.of(failure);
       }

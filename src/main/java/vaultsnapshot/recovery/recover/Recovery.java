@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.recover;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,11 +25,13 @@ public final class Recovery {
   private final Set<String> recovered = ConcurrentHashMap.newKeySet();
   private final Map<String, String> failures;
   private final Map<String, Difference> expiring;
+  private final Map<String, List<String>> lostFields;
 
   public Recovery(RecoveryRequest request, RecoveryPlan plan, Polling polling) {
     this.request = request;
     this.plan = plan;
     this.polling = polling;
+    this.lostFields = new ConcurrentSkipListMap<>(plan.lostFields());
     this.failures = new ConcurrentSkipListMap<>(plan.refusals());
     this.expiring = new ConcurrentSkipListMap<>(plan.items(RecoveryPlan.Action.EXPIRES));
   }
@@ -45,9 +48,9 @@ public final class Recovery {
         engine.enable();
       }
       writeAll(progress);
-      return new RecoveryResult(recovered.size(), failures, expiring, false);
+      return new RecoveryResult(recovered.size(), failures, expiring, lostFields, false);
     } catch (InterruptedException | ClosedByInterruptException interrupted) {
-      return new RecoveryResult(recovered.size(), failures, expiring, true);
+      return new RecoveryResult(recovered.size(), failures, expiring, lostFields, true);
     }
   }
 
@@ -85,6 +88,9 @@ public final class Recovery {
       Difference left = now.state() == State.SAME ? now : writeAndCompare(item, path);
       if (left.state() == State.SAME) {
         recovered.add(path);
+        if (!left.lost().isEmpty()) {
+          lostFields.put(path, left.losing(confirmed.lost()).lost());
+        }
         left.remarks().forEach(_ -> expiring.put(path, left));
       } else {
         failures.put(

@@ -30,6 +30,8 @@ public record RecoveryPlan(
     REPLACE,
     /** It differs, but the user hasn't asked to replace it. */
     KEEP,
+    /** It is the same, apart from fields that Vault can't get. */
+    NONE,
     /** It is the same, but Vault will delete it. */
     EXPIRES,
     /** It can't be written. The remark says why. */
@@ -60,6 +62,17 @@ public record RecoveryPlan(
       }
     });
     return items;
+  }
+
+  /** Returns the stored fields that Vault won't have, by the paths of their items. */
+  public Map<String, List<String>> lostFields() {
+    Map<String, List<String>> fields = new TreeMap<>();
+    select(decision ->
+            !decision.difference().lost().isEmpty()
+                && decision.action() != Action.REFUSE
+                && decision.action() != Action.KEEP)
+        .forEach((path, difference) -> fields.put(path, difference.lost()));
+    return fields;
   }
 
   /** Returns why each of these items can't come back. */

@@ -123,7 +123,7 @@ final class RecoveryPlanner {
     try {
       Difference difference =
           missingEngines.keySet().stream().anyMatch(path::startsWith)
-              ? new Difference(State.MISSING, 0, item.warnings().read())
+              ? item.whenMissing().read()
               : item.comparison().compare(path);
       if (difference.state() == State.SAME) {
         same.incrementAndGet();
@@ -152,7 +152,7 @@ final class RecoveryPlanner {
           case MISSING -> Action.ADD;
           case DIFFERENT, LOSES_VALUE ->
               named || request.overwrite() ? Action.REPLACE : Action.KEEP;
-          case SAME -> Action.EXPIRES;
+          case SAME -> difference.remarks().isEmpty() ? Action.NONE : Action.EXPIRES;
           case FINAL -> Action.REFUSE;
         };
     return new Decision(action, difference);

@@ -4,13 +4,16 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.rewrite.Plugin;
 
 /** Makes sure that an engine or login method works after the restore that brings it back. */
 public final class RestoredMount {
@@ -24,11 +27,11 @@ public final class RestoredMount {
               + PluginCatalog.POLICY);
     }
     for (Mount mount : mounts) {
-      if (!mount.isBuiltIn() && !plugins.has(mount.plugin())) {
+      if (!mount.isBuiltIn() && !plugins.has(Plugin.of(mount))) {
         throw new ExplainedException(
             Printable.line(
                 "%s needs the plugin '%s'. Register it first."
-                    .formatted(mount.path(), mount.plugin())));
+                    .formatted(mount.path(), Plugin.of(mount).title())));
       }
     }
   }
@@ -39,6 +42,12 @@ public final class RestoredMount {
       // Standbys of OpenBao notice a mount only when its entry is written.
       JsonObject unchanged = Json.of("description", mount.description().get("description"));
       api.write("sys/mounts/" + mount.path() + "tune", unchanged);
+      Optional<String> error = MountCheck.findError(api, mount.path());
+      if (error.isPresent()) {
+        return List.of(
+            "%s doesn't answer: %s. Check that each node has the plugin %s, and read the active node's log."
+                .formatted(mount.path(), error.get(), Plugin.of(mount).title()));
+      }
       return mount.type().equals("database") ? connect(api, mount.path()) : List.of();
     } catch (VaultException failure) {
       return List.of(

@@ -14,13 +14,16 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.TransitBackups;
+import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
 
 /**
- * The keys of a transit engine, with all their versions.
+ * The keys of a transit engine, with all their versions. The API takes a missing key as it is
+ * stored.
  *
  * @param engine the engine's path in the snapshot
  */
-record TransitKeys(DataApi api, TransitBackups backups, String engine) implements Items {
+record TransitKeys(DataApi api, Products products, TransitBackups backups, String engine)
+    implements Items {
   private static final List<String> SETTINGS =
       List.of(
           "min_decryption_version",
@@ -33,13 +36,16 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     backups.readFor(
-        api.isOpenBao(),
+        products.toOpenBao(),
         (name, backup) ->
             receiver.accept(
                 new Item(
-                    engine + "keys/" + name,
-                    target -> compare(target, backup.read()),
-                    target -> write(target, backup.read()))));
+                        engine + "keys/" + name,
+                        target -> compare(target, backup.read()),
+                        target -> write(target, backup.read()))
+                    .losing(() ->
+                        products.lostOptions(
+                            ProductOptions.TRANSIT, Json.objectOrEmpty(backup.read(), "policy")))));
   }
 
   @Override
@@ -53,7 +59,7 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
     if (live.isEmpty()) {
       return Difference.MISSING;
     }
-    return hasVersionsOf(target, live.get(), backup.getAsJsonObject("policy"))
+    return hasVersionsOf(target, live.get(), Json.objectOrEmpty(backup, "policy"))
         ? Difference.ofSettings(EngineSettings.changes(settings(backup), live.get()))
         : Difference.because(
             "Vault has another key with this name, and never replaces keys. To recover the old one under another name, add --to with a new path.");
@@ -69,8 +75,8 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
   /** Vault shows no versions of keys of the type hmac, so only their use identifies them. */
   private boolean acceptsHmac(String target, JsonObject policy)
       throws IOException, InterruptedException {
-    String version = policy.get("latest_version").getAsString();
-    JsonObject newest = policy.getAsJsonObject("keys").getAsJsonObject(version);
+    String version = Long.toString(number(policy, "latest_version"));
+    JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
     byte[] key = Base64.getDecoder().decode(Json.text(newest, "key").orElse(""));
     if (key.length == 0) {
       return false;
@@ -84,17 +90,17 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
   }
 
   private static boolean hasSameTimes(JsonObject live, JsonObject policy) {
-    JsonObject versions = policy.getAsJsonObject("keys");
-    return live.getAsJsonObject("keys").entrySet().stream()
+    JsonObject versions = Json.objectOrEmpty(policy, "keys");
+    return Json.objectOrEmpty(live, "keys").entrySet().stream()
         .filter(version -> versions.has(version.getKey()))
         .allMatch(version ->
             createdAt(version.getValue())
-                == versions.getAsJsonObject(version.getKey()).get("creation_time").getAsLong());
+                == number(Json.objectOrEmpty(versions, version.getKey()), "creation_time"));
   }
 
   private static JsonObject settings(JsonObject backup) {
     JsonObject settings = new JsonObject();
-    JsonObject policy = backup.getAsJsonObject("policy");
+    JsonObject policy = Json.objectOrEmpty(backup, "policy");
     SETTINGS.stream().filter(policy::has).forEach(name -> settings.add(name, policy.get(name)));
     settings.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
     return settings;
@@ -111,7 +117,7 @@ record TransitKeys(DataApi api, TransitBackups backups, String engine) implement
   }
 
   private static long number(JsonObject key, String name) {
-    return key.has(name) ? key.get(name).getAsLong() : 0;
+    return Json.wholeNumber(key, name).orElse(0L);
   }
 
   /** Public keys have a text, others only the seconds since 1970. */

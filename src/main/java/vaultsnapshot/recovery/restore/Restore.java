@@ -51,6 +51,9 @@ public final class Restore {
 
   private boolean sealedItself;
 
+  /** Since when the active node answers only with errors. */
+  private Optional<Instant> refusingSince = Optional.empty();
+
   /** The nodes that have read all restored data again since they were sealed. */
   private final Set<URI> unsealed = new HashSet<>();
 
@@ -163,7 +166,7 @@ public final class Restore {
         return sealedItself || replaced;
       }
     } catch (VaultException silent) {
-      if (!marked || target.standbys().isEmpty()) {
+      if (!marked) {
         throw silent;
       }
     }
@@ -179,7 +182,7 @@ public final class Restore {
   private boolean activeNodeHasNewData(boolean late) throws IOException, InterruptedException {
     // Behind a load balancer, the last answer can be that of a standby.
     active = check().vault().findActiveNode(target.addresses());
-    if (!check().at(active).raft().isMarked(mark)) {
+    if (!activeNodeIsMarked()) {
       effect = Effect.APPLIED;
       return true;
     }
@@ -206,6 +209,27 @@ public final class Restore {
    */
   private Optional<String> leaderAddress() throws VaultException, InterruptedException {
     return check().vault().system().leaderAddress(active.address());
+  }
+
+  /** A node whose audit device fails is active, but answers each request with an error. */
+  private boolean activeNodeIsMarked() throws IOException, InterruptedException {
+    try {
+      return check().at(active).raft().isMarked(mark);
+    } catch (VaultException failure) {
+      if (failure.unanswered()) {
+        throw failure;
+      }
+      Instant now = polling.clock().instant();
+      refusingSince = refusingSince.or(() -> Optional.of(now));
+      if (now.isBefore(refusingSince.orElseThrow().plus(START_TIMEOUT))) {
+        throw failure;
+      }
+      effect = Effect.UNCLEAR;
+      throw new ExplainedException(
+          "The node is active, but refuses requests: %s. This happens if no audit device can write, for example because its collector isn't running. Fix that, and check the data."
+              .formatted(failure.getMessage()),
+          failure);
+    }
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {

@@ -1,21 +1,32 @@
 package vaultsnapshot.recovery.restore;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.contents.rewrite.AuditDevices;
+import vaultsnapshot.recovery.contents.rewrite.Plugin;
 
 /**
  * What {@code restore} will do. Computing it changes nothing.
  *
+ * @param needs what the restored data needs outside itself
  * @param sealable the namespaces whose children won't answer afterwards
  */
 public record RestorePlan(
     ClusterComparison comparison,
     OldCluster oldCluster,
     Replacement replacement,
+    List<String> needs,
     List<SealableNamespace> sealable) {
   /** Asks the cluster for the rest of the plan. */
   public static RestorePlan of(
@@ -30,7 +41,42 @@ public record RestorePlan(
         comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
             ? List.of()
             : SealableNamespace.findAll(cluster, comparison.target());
-    return new RestorePlan(comparison, oldCluster, replacement, sealable);
+    List<String> needs =
+        replacement instanceof RewrittenRestore
+            ? replacement.report().needs()
+            : needsOfSealed(cluster, comparison);
+    return new RestorePlan(comparison, oldCluster, replacement, needs, sealable);
+  }
+
+  /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */
+  private static List<String> needsOfSealed(VaultSession cluster, ClusterComparison comparison)
+      throws IOException, InterruptedException {
+    List<String> needs = new ArrayList<>();
+    for (Plugin plugin : Plugin.registeredIn(comparison.origin())) {
+      Optional<String> file =
+          Task.unlessRefused(() ->
+                  cluster.data("").read("sys/plugins/catalog/" + plugin.name(), plugin.version()))
+              .flatMap(entry -> entry.flatMap(found -> Json.line(found, "command")));
+      needs.add(
+          "Each node needs the plugin %s%s."
+              .formatted(plugin.title(), file.map(", as the file "::concat).orElse("")));
+    }
+    Optional<JsonObject> devices =
+        comparison.source() == ClusterComparison.Source.TARGET
+            ? Task.unlessRefused(() -> cluster.data("").read("sys/audit").orElse(Json.of()))
+            : Optional.empty();
+    if (devices.isEmpty()) {
+      needs.add(
+          "Each node must be able to write to the snapshot's audit devices, or Vault answers no request.");
+    } else if (!devices.get().isEmpty()) {
+      needs.add(
+          AuditDevices.NEEDED
+              + ", if the snapshot has the same as the cluster now: "
+              + devices.get().keySet().stream()
+                  .map(path -> AuditDevices.describe(Json.objectOrEmpty(devices.get(), path)))
+                  .collect(Collectors.joining(", ")));
+    }
+    return needs;
   }
 
   public TargetCluster target() {
@@ -48,6 +94,10 @@ public record RestorePlan(
     boolean sealed = restore.sealedItself() && restore.effect() != Effect.APPLIED;
     PauseState pause =
         sealed ? PauseState.NONE : PauseState.afterRestore(restore.session().data(""));
-    return new RestoreResult(sealed, restore.nodesToRestart(), pause);
+    MountCheck mounts =
+        sealed || pause.mayBePaused()
+            ? MountCheck.NOT_POSSIBLE
+            : MountCheck.ofAll(restore.session(), target().openBao());
+    return new RestoreResult(sealed, restore.nodesToRestart(), pause, mounts);
   }
 }

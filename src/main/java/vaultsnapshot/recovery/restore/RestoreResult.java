@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.net.URI;
 import java.util.List;
+import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
 
 /**
@@ -11,4 +12,10 @@ import vaultsnapshot.recovery.cluster.PauseState;
  * @param nodesToRestart in the right order
  * @param pause what became of a pause that the snapshot contained
  */
-public record RestoreResult(boolean sealed, List<URI> nodesToRestart, PauseState pause) {}
+public record RestoreResult(
+    boolean sealed, List<URI> nodesToRestart, PauseState pause, MountCheck mounts) {
+  /** Returns false if the command has seen that clients can't use all of the data. */
+  public boolean isUsable() {
+    return !pause.mayBePaused() && mounts.silent().isEmpty();
+  }
+}

@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
-import java.util.function.Predicate;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.rewrite.Plugin;
 import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
 import vaultsnapshot.recovery.contents.rewrite.RewrittenArchive;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
@@ -23,9 +23,9 @@ public record RewrittenRestore(
       OpenSnapshot snapshot,
       OpenSnapshot target,
       SnapshotRewriter.Purpose purpose,
-      Predicate<String> hasPlugin)
+      Plugin.Catalog plugins)
       throws IOException {
-    SnapshotRewriter rewriter = new SnapshotRewriter(snapshot, target, purpose, hasPlugin);
+    SnapshotRewriter rewriter = new SnapshotRewriter(snapshot, target, purpose, plugins);
     RewrittenArchive archive = rewriter.archive();
     return new RewrittenRestore(archive, archive.sizeBytes(), rewriter.report(), target);
   }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Login;
@@ -152,7 +153,8 @@ public final class TemporaryServer implements AutoCloseable {
     VaultSession cluster = session.until(deadline);
     try (OpenSnapshot own = openOwn(cluster)) {
       RewrittenRestore rewritten =
-          RewrittenRestore.prepare(snapshot, own, SnapshotRewriter.Purpose.ISOLATED, _ -> true);
+          RewrittenRestore.prepare(
+              snapshot, own, SnapshotRewriter.Purpose.ISOLATED, _ -> Set.of(""));
       requireSpace(rewritten.sizeBytes());
       try {
         rewritten.run(

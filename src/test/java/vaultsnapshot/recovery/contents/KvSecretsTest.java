@@ -176,7 +176,7 @@ final class KvSecretsTest {
           .hasEntrySatisfying("decrypted", count -> assertThat(count).isGreaterThan(100));
       // Restoring it also reads the engines of the namespaces.
       new SnapshotRewriter(
-          snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> true);
+          snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> Set.of(""));
     }
   }
 

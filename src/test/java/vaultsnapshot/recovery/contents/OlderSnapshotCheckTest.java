@@ -9,6 +9,7 @@ import static vaultsnapshot.recovery.contents.OpenableSnapshots.sealed;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -122,7 +123,7 @@ final class OlderSnapshotCheckTest {
   private static OpenSnapshot withSealOf(String name, String other) throws IOException {
     OpenSnapshot target = open(other);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(open(name), target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+    new SnapshotRewriter(open(name), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
         .archive()
         .writeTo(out);
     return sealed(out.toByteArray()).unseal(SealKeyUnwrapper.of(target.sealKey()));

@@ -9,6 +9,7 @@ import static vaultsnapshot.recovery.contents.OpenableSnapshots.shamirKey;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,13 +72,13 @@ final class SealedSnapshotTest {
     OpenSnapshot old = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.of(shamirKey()));
     OpenSnapshot target = OpenableSnapshots.openBao();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+    new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
         .archive()
         .writeTo(out);
     SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKey().clone());
     assertThat(sealed(out.toByteArray()).unseal(targetKey).mounts()).isEqualTo(old.mounts());
     assertThatThrownBy(
-            () -> new SnapshotRewriter(target, old, SnapshotRewriter.Purpose.MOVE, _ -> true))
+            () -> new SnapshotRewriter(target, old, SnapshotRewriter.Purpose.MOVE, _ -> Set.of("")))
         .hasMessageContaining("vault operator rekey");
   }
 }

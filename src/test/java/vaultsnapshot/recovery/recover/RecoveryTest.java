@@ -44,7 +44,7 @@ final class RecoveryTest {
     assertThat(plan.items(Action.KEEP)).containsOnlyKeys("kv/a/2");
     assertThat(plan.same()).isEqualTo(1);
     assertThat(live).as("a plan changes nothing").hasSize(2);
-    assertThat(run(plan)).isEqualTo(new RecoveryResult(1, Map.of(), Map.of(), false));
+    assertThat(run(plan)).isEqualTo(new RecoveryResult(1, Map.of(), Map.of(), Map.of(), false));
     assertThat(live).isEqualTo(Map.of("kv/a/1", "old", "kv/a/2", "new", "kv/a/3", "old"));
   }
 

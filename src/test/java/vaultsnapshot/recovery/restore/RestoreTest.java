@@ -90,6 +90,14 @@ final class RestoreTest {
   }
 
   @Test
+  void activeNodeThatRefusesAllRequestsIsNamedAsSuch() {
+    cluster.onRestore(cluster::failAudit);
+    assertThatThrownBy(this::run)
+        .hasMessageContainingAll("is active, but refuses", "500", "audit device");
+    assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
+  }
+
+  @Test
   void sealedNodeWithoutSuccessorIsUnclear() {
     cluster.onRestore(() -> cluster.seal(0));
     assertThatThrownBy(this::run).hasMessageContaining("audit device");

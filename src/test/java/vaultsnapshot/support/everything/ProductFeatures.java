@@ -1,6 +1,7 @@
 package vaultsnapshot.support.everything;
 
 import com.google.gson.JsonObject;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import vaultsnapshot.core.text.Json;
@@ -15,6 +16,7 @@ final class ProductFeatures {
     templatedPolicy(data);
     lockedUser(data);
     roleOptions(data);
+    restrictions(data);
     String capability = data.isVault() ? "subscribe" : "scan";
     data.write(
         "sys/policies/acl/special",
@@ -77,6 +79,56 @@ final class ProductFeatures {
         "sys/locked-users",
         api -> api.get("sys/locked-users").data().toString().contains("[\"eve\"]"));
     data.works("sys/locks-can-be-listed", api -> api.get("sys/locked-users").isSuccess());
+  }
+
+  /** Each of these refuses something in its own product, and must do so in another cluster too. */
+  private static void restrictions(ClusterData data) {
+    String rule =
+        data.isVault()
+            ? "path \"auth/approle/role/*\" { capabilities = [\"create\", \"update\"] denied_parameters = { token_policies = [\"admin\"] } }"
+            : "path \"kv1/app\" { capabilities = [\"read\"] control_group = { ttl = \"1h\" factor \"a\" { controlled_capabilities = [\"read\"] identity { group_names = [\"team\"] approvals = 1 } } } }";
+    data.send("sys/policies/acl/restricted", "{'policy':'%s'}".formatted(rule));
+    data.send("auth/userpass/users/kim", "{'password':'secret','token_policies':['restricted']}");
+    data.works(
+        "sys/policies/acl/restricted",
+        api -> {
+          BaoApi kim =
+              api.withToken(
+                  api.post("auth/userpass/login/kim", Json.of("password", "secret"))
+                      .auth()
+                      .get("client_token")
+                      .getAsString());
+          return data.isVault()
+              ? !kim.call(
+                      "POST",
+                      "auth/approle/role/wide",
+                      Optional.of(Json.of("token_policies", List.of("admin"))))
+                  .isSuccess()
+              : !kim.call("GET", "kv1/app", Optional.empty())
+                  .body()
+                  .toString()
+                  .contains("beside a folder");
+        });
+    data.send(
+        "pki/root/generate/internal",
+        "{'common_name':'special','issuer_name':'special','key_type':'ec'}");
+    String behavior = data.isVault() ? "always_enforce_err" : "truncate";
+    data.send(
+        "pki/issuer/special",
+        "{'issuer_name':'special','leaf_not_after_behavior':'%s','manual_chain':['self','first']}"
+            .formatted(behavior));
+    data.showsField("pki/issuer/special", "leaf_not_after_behavior");
+    data.showsField("pki/issuer/special", "ca_chain");
+    if (!data.isVault()) {
+      data.write("pki/roles/restricted", "{'allowed_ip_sans_cidr':['10.0.0.0/8','2001:db8::/32']}");
+      data.send("kv2/data/restricted", "{'data':{'a':'b'}}");
+      data.send("kv2/metadata/restricted", "{'metadata_cas_required':true}");
+      data.works(
+          "kv2/restricted",
+          api ->
+              Json.flag(api.get("kv2/metadata/restricted").data(), "metadata_cas_required")
+                  .orElse(false));
+    }
   }
 
   private static void roleOptions(ClusterData data) {

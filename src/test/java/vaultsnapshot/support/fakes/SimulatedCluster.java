@@ -66,6 +66,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final VaultClient client;
   private volatile Instant now = Instant.parse("2026-12-01T00:00:00Z");
   private volatile int leader;
+  private volatile boolean auditFails;
   private volatile boolean showsRequests = true;
   private volatile Runnable onRestore = this::applySnapshot;
   private volatile Runnable onDownload = () -> {};
@@ -200,6 +201,11 @@ public final class SimulatedCluster implements AutoCloseable {
     return running;
   }
 
+  /** Lets each request fail that would be audited. */
+  public void failAudit() {
+    auditFails = true;
+  }
+
   public void hideRequests() {
     showsRequests = false;
   }
@@ -276,6 +282,10 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   private void store(HttpExchange exchange, String path, byte[] body) throws IOException {
+    if (auditFails) {
+      send(exchange, 500, error());
+      return;
+    }
     switch (exchange.getRequestMethod()) {
       case "GET" ->
           send(

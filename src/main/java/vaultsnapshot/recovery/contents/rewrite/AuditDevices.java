@@ -21,6 +21,9 @@ import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
  * never becomes active if another stored device has the path of one.
  */
 public final class AuditDevices {
+  public static final String NEEDED =
+      "Each node must be able to write to these audit devices, or Vault answers no request";
+
   private static final List<String> TABLES = List.of("core/audit", "core/local-audit");
 
   private AuditDevices() {}
@@ -50,6 +53,7 @@ public final class AuditDevices {
           report.addLeftOut("Audit devices from the old configuration file", path(device));
         } else {
           kept.add(device);
+          report.addNeed(NEEDED, describe(device));
         }
       }
       changes.put(table, Json.of("type", "audit", "entries", kept));

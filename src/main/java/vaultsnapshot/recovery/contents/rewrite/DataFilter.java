@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.contents.rewrite;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
 record DataFilter(
     OpenSnapshot snapshot,
     Purpose purpose,
-    Predicate<String> hasPlugin,
+    Plugin.Catalog plugins,
     ChangedEntries changes,
     RewriteReport report,
     Dependents dependents) {
@@ -43,11 +43,15 @@ record DataFilter(
     boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
     Map<String, KeptMount> kept = filterNamespaces(server);
     kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
-    filterEntries(
-        kept,
+    Optional<ProductConversion> conversion =
         sameProduct
             ? Optional.empty()
-            : Optional.of(new ProductConversion(server, changes, report)));
+            : Optional.of(new ProductConversion(server, changes, report));
+    for (KeptMount each : kept.values()) {
+      conversion.ifPresent(
+          products -> products.convert(each.mount(), each.namespace() + each.mount().path()));
+    }
+    filterEntries(kept, conversion);
     if (purpose == Purpose.ISOLATED) {
       changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
       changes.remove("core/plugin-runtime-catalog/");
@@ -106,7 +110,7 @@ record DataFilter(
               namespace + mount.path());
         }
         if (mount.hasUserData() && !mount.isBuiltIn()) {
-          checkPlugin(mount.plugin(), namespace + mount.path());
+          checkPlugin(Plugin.of(mount), namespace + mount.path());
         }
         continue;
       }
@@ -130,15 +134,27 @@ record DataFilter(
     // A new cluster learns of external plugins from the snapshot.
     String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
     return mount.isBuiltIn()
-        || hasPlugin.test(mount.plugin())
+        || !plugins.versions(mount.plugin()).isEmpty()
         || snapshot.entries().containsKey(registration)
         || !snapshot.keys(registration + "/").isEmpty();
   }
 
-  private void checkPlugin(String plugin, String path) {
-    if (!hasPlugin.test(plugin)) {
+  private void checkPlugin(Plugin plugin, String path) throws IOException {
+    Optional<String> file =
+        snapshot.json(plugin.registration()).flatMap(entry -> Json.line(entry, "command"));
+    if (file.isPresent() && plugins.has(plugin)) {
+      report.addNeed(
+          "Each node needs the plugin %s, which this cluster has registered, for"
+              .formatted(plugin.title()),
+          path);
+    } else if (file.isPresent()) {
       report.addTask(
-          "Install the plugin %s on each node, for".formatted(plugin.replaceFirst(".*?/", "")),
+          "Install the plugin %s on each node, as the file %s, for"
+              .formatted(plugin.title(), file.get()),
+          path);
+    } else if (!plugins.has(plugin)) {
+      report.addTask(
+          "Install the plugin %s on each node, and register it, for".formatted(plugin.title()),
           path);
     }
   }
@@ -164,10 +180,14 @@ record DataFilter(
                 owner.namespace() + owner.mount().path(),
                 folder.group(),
                 key.substring(folder.end()),
-                () -> snapshot.json(key, reader.value()));
+                () -> snapshot.keyring().decrypt(key, reader.value()));
         if (entry.is("database", "config/")) {
-          String plugin = Json.text(entry.json().read(), "plugin_name").orElse("");
-          checkPlugin("database/" + plugin, entry.pathIn("config/"));
+          JsonObject connection = entry.json();
+          checkPlugin(
+              new Plugin(
+                  "database/" + Json.text(connection, "plugin_name").orElse(""),
+                  Json.text(connection, "plugin_version").orElse("")),
+              entry.pathIn("config/"));
         }
         if (purpose != Purpose.MOVE) {
           filterForCopy(owner.namespace(), entry);

@@ -1,7 +1,9 @@
 package vaultsnapshot.recovery.contents.rewrite;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import vaultsnapshot.recovery.contents.Content;
+import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.Mount;
 
 /**
@@ -12,7 +14,11 @@ import vaultsnapshot.recovery.contents.Mount;
  * @param name the rest of this entry's key, such as {@code policy/payments}
  */
 record MountEntry(
-    Mount mount, String mountPath, String folder, String name, Content<JsonObject> json) {
+    Mount mount, String mountPath, String folder, String name, Content<byte[]> content) {
+  JsonObject json() throws IOException {
+    return Keyring.parse(key(), content.read());
+  }
+
   String key() {
     return folder + name;
   }

@@ -1,14 +1,20 @@
 package vaultsnapshot.recovery.contents.rewrite;
 
 import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.KvMetadata;
+import vaultsnapshot.recovery.contents.KvMount;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.ProtobufMessage;
 import vaultsnapshot.recovery.contents.ServerVersion;
+import vaultsnapshot.recovery.contents.StoredJson;
 import vaultsnapshot.recovery.contents.TransitBackups;
 
 /** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */
@@ -20,44 +26,41 @@ final class ProductConversion {
   private static final String LOCKED_USERS = "core/login/";
   private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
 
-  /** A server refuses all requests of a token if it doesn't know a word in one of its policies. */
-  private static final Pattern VAULTS_POLICY_WORDS =
-      policyWords("subscribe|recover", "subscribe_event_types");
-
-  private static final Pattern OPENBAOS_POLICY_WORDS =
-      policyWords("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
-
-  private static final Pattern STRING_OR_COMMENT =
-      Pattern.compile("(\"(?:\\\\.|[^\"\\\\])*+\")|#.*|//.*|(?s:/\\*.*?\\*/)");
+  /** No password changes at an unexpected time before the user has chosen a period. */
+  private static final Duration LONG_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion target;
   private final ChangedEntries changes;
   private final RewriteReport report;
 
   /** The CAs of the SSH engine that is being read. */
-  private final List<JsonObject> sshIssuers = new ArrayList<>();
+  private final List<SshIssuer> sshIssuers = new ArrayList<>();
 
   /** The names by which the roles of that engine can refer to its default CA. */
   private List<String> defaultSshIssuer = List.of();
+
+  record SshIssuer(
+      String id,
+      Optional<String> name,
+      @SerializedName("public_key") String publicKey,
+      @SerializedName("private_key") String privateKey) {
+    /** Leaves out the key. */
+    @Override
+    public String toString() {
+      return id;
+    }
+  }
 
   ProductConversion(ServerVersion target, ChangedEntries changes, RewriteReport report) {
     this.target = target;
     this.changes = changes;
     this.report = report;
     OF_ONE_PRODUCT.forEach(changes::remove);
-    report.addTask(
-        "Other options that only %s has don't work in this cluster. Check whether you use any in"
-            .formatted(target.openBao() ? "Vault" : "OpenBao"),
-        "all roles and engines");
-  }
-
-  private static Pattern policyWords(String capabilities, String settings) {
-    return Pattern.compile(
-        "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
   }
 
   /** Takes the entries in the order of their keys. */
   void convert(MountEntry entry) throws IOException {
+    nameOptions(entry);
     if (entry.is("transit", "policy/")) {
       convertTransitKey(entry);
     } else if (entry.is("system", "policy/")) {
@@ -70,8 +73,63 @@ final class ProductConversion {
         || entry.is("system", "workflows/")
         || entry.is("system", "external-keys/")) {
       leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
-    } else if (!changes.isRemoved(entry.key())) {
-      new RoleConversion(target, changes, report).convert(entry);
+    } else if (entry.is("database", "static-role/") && !changes.isRemoved(entry.key())) {
+      replaceSchedule(entry);
+    }
+  }
+
+  /** Takes a mount that the target gets. */
+  void convert(Mount mount, String path) {
+    nameOptions(ProductOptions.MOUNT, Json.objectOrEmpty(mount.description(), "config"), path);
+  }
+
+  private void nameOptions(MountEntry entry) throws IOException {
+    boolean isKv2 = KvMount.engine(entry.mount().description()).equals(KvMount.V2);
+    if (isKv2 && !target.openBao() && entry.name().matches("[^/]+/(config|metadata/.+)")) {
+      boolean required =
+          ProtobufMessage.read(
+              entry.key(), entry.content().read(), KvMetadata::requiresMetadataCas);
+      nameOptions(ProductOptions.KV, Json.of("metadata_cas_required", required), entry.mountPath());
+    }
+    Optional<ProductOptions.Place> place = ProductOptions.placeOf(target.openBao(), entry);
+    if (place.isPresent()) {
+      JsonObject stored = entry.json();
+      String name = entry.name().substring(place.get().key().length());
+      // People know a CA by its name, and it is stored under its ID.
+      String shown =
+          entry.is("pki", "config/issuer/")
+              ? Json.text(stored, "name").filter(text -> !text.isEmpty()).orElse(name)
+              : name;
+      nameOptions(place.get(), stored, entry.mountPath() + place.get().path() + shown);
+    }
+  }
+
+  private void nameOptions(ProductOptions.Place place, JsonObject stored, String path) {
+    for (ProductOptions.Option option : ProductOptions.lostIn(target.openBao(), place, stored)) {
+      if (option.widensAccess()) {
+        report.addWider(
+            "%s lacks %s, so these allow more than before".formatted(target, option.name()), path);
+      } else {
+        report.addLeftOut(
+            "%s lacks %s, so these may not work as before".formatted(target, option.name()), path);
+      }
+    }
+  }
+
+  /**
+   * OpenBao has no schedules, and changes the password of a role without a period many times a
+   * second. Vault crashes if such a role comes back.
+   */
+  private void replaceSchedule(MountEntry entry) throws IOException {
+    JsonObject role = entry.json();
+    JsonObject account = Json.objectOrEmpty(role, "static_account");
+    if (Json.wholeNumber(account, "rotation_period").orElse(0L) == 0) {
+      account.keySet().removeAll(List.of("rotation_schedule", "rotation_window", "schedule"));
+      account.addProperty("rotation_period", LONG_PERIOD.toNanos());
+      changes.put(entry.key(), role);
+      report.addTask(
+          "OpenBao has no rotation_schedule, so these roles get a rotation_period of one year. Set your own",
+          entry.pathIn("static-roles/"));
     }
   }
 
@@ -79,55 +137,36 @@ final class ProductConversion {
   void convertOther(String key) {
     if (key.startsWith(LOCKED_USERS)) {
       changes.remove(LOCKED_USERS);
-      report.addLeftOut("User lockouts, so locked users can log in again", "sys/locked-users");
+      report.addWider(
+          "User lockouts are left out, so locked users can log in again", "sys/locked-users");
     }
   }
 
   private void convertTransitKey(MountEntry entry) throws IOException {
-    JsonObject key = entry.json().read();
-    int type = key.get("type").getAsInt();
+    JsonObject key = entry.json();
+    JsonObject before = key.deepCopy();
     if (!TransitBackups.convert(key, target.openBao())) {
       leaveOut(entry.key(), entry.pathIn("keys/"));
       changes.remove(entry.folder() + entry.name().replaceFirst("policy/", "archive/"));
       return;
     }
-    if (key.get("type").getAsInt() != type) {
+    if (!key.equals(before)) {
       changes.put(entry.key(), key);
-    }
-    if (!target.openBao() && Json.flag(key, "soft_deleted").orElse(false)) {
-      report.addTask(
-          "Vault has no soft deletion, so these keys work again until you delete them",
-          entry.pathIn("keys/"));
     }
   }
 
   private void convertPolicy(MountEntry entry) throws IOException {
-    JsonObject policy = entry.json().read();
-    String path = entry.pathIn("policies/acl/");
-    String rules = STRING_OR_COMMENT.matcher(Json.text(policy, "Raw").orElse("")).replaceAll("$1");
-    Matcher unknown =
-        (target.openBao() ? VAULTS_POLICY_WORDS : OPENBAOS_POLICY_WORDS).matcher(rules);
-    while (unknown.find()) {
+    JsonObject policy = entry.json();
+    for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
       report.addTask(
           "Write these policies again without '%s', or %s refuses their tokens. To read them, use 'open' with the old product"
-              .formatted(unknown.group().replaceAll("\\W", ""), target),
-          path);
+              .formatted(word, target),
+          entry.pathIn("policies/acl/"));
     }
     // Vault always fills a template with a value that has a slash. OpenBao needs a setting for it.
-    if (Json.flag(policy, "Templated").orElse(false)
-        && !Json.flag(policy, ALLOWS_SLASHES).orElse(false)) {
-      if (target.openBao()) {
-        policy.addProperty(ALLOWS_SLASHES, true);
-        changes.put(entry.key(), policy);
-      } else {
-        report.addTask(
-            "Unlike OpenBao, Vault allows '/' in the values of identity templates. Check whether these policies now allow too much",
-            path);
-      }
-    }
-    // Go stores the year 1 if there is no time.
-    if (!target.openBao() && !Json.text(policy, "Expiration").orElse("0001").startsWith("0001")) {
-      report.addTask("Policies don't expire in Vault, so delete these in time", path);
+    if (target.openBao() && Json.flag(policy, "Templated").orElse(false)) {
+      policy.addProperty(ALLOWS_SLASHES, true);
+      changes.put(entry.key(), policy);
     }
   }
 
@@ -136,7 +175,7 @@ final class ProductConversion {
    */
   private void convertSsh(MountEntry entry) throws IOException {
     if (entry.name().startsWith("config/issuer/")) {
-      sshIssuers.add(entry.json().read());
+      sshIssuers.add(StoredJson.read(entry.key(), entry.json(), SshIssuer.class));
       changes.remove(entry.key());
     } else if (entry.name().matches("config/(issuers|migrationLog)")
         && !changes.isRemoved(entry.key())) {
@@ -144,7 +183,7 @@ final class ProductConversion {
       keepDefaultSshIssuer(entry);
     } else if (entry.name().startsWith("roles/")) {
       // In Vault, the role would sign with the wrong CA.
-      String issuer = Json.text(entry.json().read(), "issuer_ref").orElse("");
+      String issuer = Json.text(entry.json(), "issuer_ref").orElse("");
       if (!issuer.isEmpty() && !issuer.equals("default") && !defaultSshIssuer.contains(issuer)) {
         leaveOut(entry.key(), entry.pathIn("roles/"));
       }
@@ -156,18 +195,17 @@ final class ProductConversion {
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
         .forEach(name -> changes.remove(folder + name));
     defaultSshIssuer = List.of();
-    String defaultId = Json.text(settings.json().read(), "default").orElse("");
-    for (JsonObject issuer : sshIssuers) {
-      String id = issuer.get("id").getAsString();
-      String name = Json.text(issuer, "name").filter(text -> !text.isEmpty()).orElse(id);
+    String defaultId = Json.text(settings.json(), "default").orElse("");
+    for (SshIssuer issuer : sshIssuers) {
+      String id = issuer.id();
+      String name = issuer.name().filter(text -> !text.isEmpty()).orElse(id);
       if (!id.equals(defaultId)) {
         leaveOut(folder + "issuer/" + id, settings.mountPath() + "issuer/" + name);
         continue;
       }
       defaultSshIssuer = List.of(id, name);
-      for (String half : List.of("public_key", "private_key")) {
-        changes.put(folder + "ca_" + half, Json.of("key", issuer.get(half)));
-      }
+      changes.put(folder + "ca_public_key", Json.of("key", issuer.publicKey()));
+      changes.put(folder + "ca_private_key", Json.of("key", issuer.privateKey()));
     }
     sshIssuers.clear();
   }

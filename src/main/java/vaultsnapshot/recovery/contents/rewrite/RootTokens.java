@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.StoredJson;
 
 /**
  * Adds the root tokens of a cluster to the data of another one. Each cluster stores its tokens
@@ -55,7 +57,8 @@ final class RootTokens {
         JsonObject token = cluster.json(reader.key(), reader.value());
         if (String.valueOf(token.get("policies")).equals("[\"root\"]")) {
           for (String field : List.of("id", "accessor")) {
-            String value = token.get(field).getAsString();
+            String value =
+                Json.text(token, field).orElseThrow(() -> StoredJson.unknownForm("A root token"));
             names.put(storedName(salt, value), storedName(newSalt, value));
           }
         }

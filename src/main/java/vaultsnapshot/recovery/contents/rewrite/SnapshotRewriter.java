@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.contents.rewrite;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedMessage;
@@ -50,12 +49,11 @@ public final class SnapshotRewriter {
    * Prepares the changes.
    *
    * @param target a fresh snapshot of the target
-   * @param hasPlugin whether the target has a plugin, such as {@code secret/kv}, {@code auth/ldap}
-   *     or {@code database/mysql-database-plugin}
+   * @param plugins the target's
    * @throws IOException if the target's version can't read the snapshot
    */
   public SnapshotRewriter(
-      OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Predicate<String> hasPlugin)
+      OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
       throws IOException {
     ServerVersion.of(target).requireReadable(snapshot);
     this.snapshot = snapshot;
@@ -75,7 +73,7 @@ public final class SnapshotRewriter {
     RootTokens.copy(target, snapshot, changes);
     AuditDevices.filter(snapshot, target, purpose, changes, report);
     Dependents dependents = new Dependents(snapshot, changes, report);
-    new DataFilter(snapshot, purpose, hasPlugin, changes, report, dependents).applyFor(target);
+    new DataFilter(snapshot, purpose, plugins, changes, report, dependents).applyFor(target);
   }
 
   private void keepSeal() throws IOException {

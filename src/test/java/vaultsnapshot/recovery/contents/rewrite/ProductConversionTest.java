@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.contents.Mount;
@@ -45,7 +46,11 @@ final class ProductConversionTest {
   @Test
   void eachSshEngineHasItsOwnDefaultCa() throws IOException {
     for (String path : List.of("a/", "b/")) {
-      convert("ssh", path, "config/issuer/1", "{'id':'1','name':'ca'}");
+      convert(
+          "ssh",
+          path,
+          "config/issuer/1",
+          "{'id':'1','name':'ca','public_key':'a','private_key':'b'}");
       if (path.equals("a/")) {
         convert("ssh", path, "config/issuers", "{'default':'1'}");
       }
@@ -64,6 +69,6 @@ final class ProductConversionTest {
             path,
             path,
             name,
-            () -> JsonParser.parseString(json).getAsJsonObject()));
+            () -> JsonParser.parseString(json).toString().getBytes(StandardCharsets.UTF_8)));
   }
 }

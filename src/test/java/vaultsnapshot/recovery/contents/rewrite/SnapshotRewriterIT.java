@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,7 +80,7 @@ final class SnapshotRewriterIT {
     try (snapshot;
         target) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+      new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
           .archive()
           .writeTo(out);
       return out.toByteArray();

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.contents.ChangedSnapshotTest;
 import vaultsnapshot.recovery.contents.EntryReader;
@@ -91,7 +90,7 @@ final class SnapshotRewriterTest {
             .unseal(OpenableSnapshots::decryptWithKms);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new SnapshotRewriter(
-            OpenableSnapshots.vault(), target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+            OpenableSnapshots.vault(), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
         .archive()
         .writeTo(out);
     SealedSnapshot rewritten = OpenableSnapshots.sealed(out.toByteArray());
@@ -114,7 +113,7 @@ final class SnapshotRewriterTest {
     OpenSnapshot with =
         OpenableSnapshots.sealed(archive)
             .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
-    Predicate<String> allButKv = plugin -> !plugin.equals("secret/kv");
+    Plugin.Catalog allButKv = plugin -> plugin.equals("secret/kv") ? Set.of() : Set.of("");
 
     RewriteReport kept =
         new SnapshotRewriter(with, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
@@ -139,7 +138,7 @@ final class SnapshotRewriterTest {
   private static OpenSnapshot rewrite(OpenSnapshot snapshot, OpenSnapshot target)
       throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> true)
+    new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
         .archive()
         .writeTo(out);
     return OpenableSnapshots.sealed(out.toByteArray())

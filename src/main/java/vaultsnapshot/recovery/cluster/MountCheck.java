@@ -1,0 +1,74 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Whether the engines and login methods of a cluster answer. One whose plugin is missing is in the
+ * list of mounts and can be tuned, but refuses all requests.
+ *
+ * @param silent Vault's error for each that doesn't answer, by its path with its namespace
+ * @param unchecked the namespaces whose mounts the token can't list. The root namespace is empty
+ */
+public record MountCheck(Map<String, String> silent, List<String> unchecked) {
+  public static final MountCheck NOT_POSSIBLE = new MountCheck(Map.of(), List.of(""));
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+
+  /** Asks each mount in each namespace. */
+  public static MountCheck ofAll(VaultSession cluster, boolean openBao)
+      throws IOException, InterruptedException {
+    List<String> namespaces = new ArrayList<>(List.of(""));
+    try {
+      namespaces.addAll(openBao ? cluster.data("").scan("sys/namespaces") : List.of());
+    } catch (VaultException refused) {
+      return NOT_POSSIBLE;
+    }
+    Map<String, String> silent = new ConcurrentSkipListMap<>();
+    List<String> unchecked = new ArrayList<>();
+    ParallelCalls.run(calls -> {
+      for (String namespace : namespaces) {
+        DataApi api = cluster.data(namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
+        try {
+          for (String path : mounts(api)) {
+            calls.add(
+                () -> findError(api, path).ifPresent(error -> silent.put(namespace + path, error)));
+          }
+        } catch (VaultException refused) {
+          unchecked.add(namespace);
+        }
+      }
+    });
+    return new MountCheck(silent, unchecked);
+  }
+
+  /**
+   * Asks a mount for its help, which needs its backend, changes nothing, and any token may read.
+   */
+  public static Optional<String> findError(DataApi api, String path) throws InterruptedException {
+    try {
+      api.requireHelp(path);
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(failure.getMessage());
+    }
+  }
+
+  /** Leaves out the mounts that are a part of the server itself. */
+  private static List<String> mounts(DataApi api) throws VaultException, InterruptedException {
+    List<String> paths = new ArrayList<>(api.read("sys/mounts").orElse(Json.of()).keySet());
+    api.read("sys/auth").orElse(Json.of()).keySet().forEach(path -> paths.add("auth/" + path));
+    paths.removeAll(List.of("sys/", "identity/", "cubbyhole/", "agent-registry/", "auth/token/"));
+    return paths;
+  }
+}
