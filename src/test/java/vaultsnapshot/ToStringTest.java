@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
@@ -173,6 +174,7 @@ final class ToStringTest {
       case "Set" -> Set.of(sample(arguments[0]));
       case "Content" -> (Content<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};
+      case "Predicate" -> Predicate.isEqual(0);
       case "Function" -> Function.identity();
       case "SortedMap" -> new TreeMap<>(Map.of("key", CANARY.getBytes(StandardCharsets.UTF_8)));
       case "Map" -> Map.of("key", sample(arguments[1]));

@@ -131,6 +131,7 @@ public final class ProductOptions {
           widens(POLICY, "expiration", isSet("Expiration")),
           breaks(POLICY, "cas_required", isSet("CASRequired")),
           breaks(JWT, "callback_mode", isSet("callback_mode", "client")),
+          breaks(JWT, "oauth2_metadata"),
           breaks(JWT, "token_policies_template_claims"),
           breaks(JWT_CONFIG, "override_allowed_server_names"),
           breaks(OIDC_CLIENT, "client_credentials"),

@@ -54,7 +54,7 @@ final class ProductOptionsIT {
               "|",
               // They belong to one request, and aren't stored.
               "(auth/jwt/oidc/callback|sys/(init|internal|raw|rekey)|totp/code)\\S* .*",
-              ".* (after|limit|exclude_deleted|cas|metadata_cas|skip_jwks_validation)",
+              ".* (after|limit|exclude_deleted|cas|metadata_cas|dr_operation_token|skip_jwks_validation)",
               // They tune the server's own work, or remove a question from a login in the browser.
               ".* (ocsp_max_retries|role_cache_size|page_size|m.._startup_backoff_duration|max_crl_entries|poll_interval|oidc_disable_confirmation)",
               // They work only in Vault Enterprise.
@@ -102,7 +102,7 @@ final class ProductOptionsIT {
           auth/approle/role/a {'token_strictly_bind_ip':true}
           auth/cert/certs/a {'certificate':'CERTIFICATE','token_strictly_bind_ip':true}
           auth/jwt/config {'jwks_url':'https://127.0.0.1:1','skip_jwks_validation':true,'override_allowed_server_names':['a']}
-          auth/jwt/role/a {'role_type':'jwt','user_claim':'a','bound_subject':'a','token_strictly_bind_ip':true,'callback_mode':'device','token_policies_template_claims':true}
+          auth/jwt/role/a {'role_type':'jwt','user_claim':'a','bound_subject':'a','token_strictly_bind_ip':true,'callback_mode':'device','oauth2_metadata':['id_token'],'token_policies_template_claims':true}
           auth/kubernetes/role/a {'bound_service_account_names':'a','bound_service_account_namespaces':'a','token_strictly_bind_ip':true}
           auth/userpass/users/a {'password':'a','token_strictly_bind_ip':true}
           identity/oidc/client/a {'authorization_code':false,'client_credentials':true}
