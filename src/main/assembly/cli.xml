@@ -51,6 +51,9 @@
       <includes>
         <include>info.picocli:picocli:*</include>
         <include>software.amazon.awssdk:kms:*</include>
+        <include>software.amazon.awssdk:cloudformation:*</include>
+        <include>software.amazon.awssdk:lambda:*</include>
+        <include>software.amazon.awssdk:sns:*</include>
         <include>software.amazon.awssdk:sts:*</include>
         <include>software.amazon.awssdk:sso:*</include>
         <include>software.amazon.awssdk:ssooidc:*</include>
