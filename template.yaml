@@ -738,7 +738,8 @@ Resources:
     Properties:
       AlarmDescription: !Sub >-
         The newest snapshot of ${ClusterName} is more than 30 percent smaller than the one before, without tokens and leases.
-        If you didn't delete that much data, tag the older snapshot with retention=kept and check the cluster.
+        If you didn't delete that much data, tag the older snapshot with retention=kept.
+        To see what is missing, run "vault-snapshot diff --since DATE" with yesterday's date.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: SizeDropPercent

@@ -139,7 +139,7 @@ public final class Demo {
     admin.delete("secret/metadata/app/db");
     say("");
     say("$ vault kv metadata delete " + SECRET);
-    say("Vault can't bring this secret back. The snapshot can:");
+    say("Vault can't bring this secret back. The snapshot shows what is missing, and has it:");
   }
 
   private void recover(WorkFolder folder) {
@@ -153,10 +153,17 @@ public final class Demo {
             "VAULT_TOKEN", keys.rootToken(),
             "SNAPSHOT_BUCKET", BUCKET,
             "CLUSTER_NAME", CLUSTER);
+    CommandLineProcess command = new CommandLineProcess(folder.resolve(""), environment);
+    say("");
+    say("$ vault-snapshot diff newest");
+    Result changes = command.answer(answers, "diff", "newest");
+    if (!changes.out().equals("- " + SECRET + "\n")) {
+      throw new IllegalStateException("diff failed: " + changes.out() + changes.err());
+    }
+    say((changes.out() + changes.err().lines().toList().getLast()).indent(2).stripTrailing());
     say("");
     say("$ vault-snapshot recover " + SECRET);
-    Result result =
-        new CommandLineProcess(folder.resolve(""), environment).answer(answers, "recover", SECRET);
+    Result result = command.answer(answers, "recover", SECRET);
     say((result.err() + result.out()).strip().indent(2).stripTrailing());
     say("");
     say("$ vault kv get -field=password " + SECRET);
