@@ -12,8 +12,8 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClientBuilder;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
 import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.MissingAwsCredentials;
 import vaultsnapshot.core.errors.Problems;
 
 /**
@@ -66,7 +66,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
       throw failure(description + advice(description), error);
     } catch (SdkClientException failure) {
       throw failure(
-          MissingAwsCredentials.explainMissing(failure)
+          AwsSettingsError.explain(failure)
               .orElseGet(() ->
                   "%s. A function in a VPC needs a NAT gateway or the interface endpoint 'secretsmanager', and a security group that allows port 443"
                       .formatted(failure.getMessage())),
@@ -74,7 +74,8 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     }
   }
 
-  private static String text(GetSecretValueResponse response) {
+  /** Returns the content, also of a binary secret. */
+  public static String text(GetSecretValueResponse response) {
     return Optional.ofNullable(response.secretString())
         .map(TextDecoder::repair)
         .orElseGet(() -> TextDecoder.decode(response.secretBinary().asByteArray()));

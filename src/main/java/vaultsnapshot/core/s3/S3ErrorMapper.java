@@ -10,8 +10,8 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.model.S3Request;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.errors.MissingAwsCredentials;
 
 /**
  * Turns a failed S3 request into an exception whose message says what failed, why, and what to do.
@@ -61,7 +61,7 @@ public record S3ErrorMapper(
 
   private BucketException missingAnswer(SdkException failure) {
     Optional<String> permanent =
-        MissingAwsCredentials.explainMissing(failure).or(() -> untrustedCertificate(failure));
+        AwsSettingsError.explain(failure).or(() -> untrustedCertificate(failure));
     String reason = permanent.orElseGet(() -> connectionProblem(failure));
     return new BucketException(request() + " failed: " + reason, permanent.isEmpty(), failure);
   }

@@ -1,0 +1,31 @@
+package vaultsnapshot.core.errors;
+
+import java.io.IOException;
+import java.util.Optional;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/** Explains errors that the AWS SDK reports before it sends a request. */
+public final class AwsSettingsError {
+  private AwsSettingsError() {}
+
+  /** Returns what to change if the settings caused {@code failure}, and not the network. */
+  public static Optional<String> explain(SdkException failure) {
+    return MissingAwsCredentials.explainMissing(failure)
+        .or(() ->
+            Optional.of(failure)
+                .filter(AwsSettingsError::nothingWasSent)
+                .map(_ ->
+                    "the AWS settings are wrong, so nothing was sent. %s Check AWS_REGION, the AWS profile, and the variables AWS_ENDPOINT_URL, AWS_USE_FIPS_ENDPOINT and AWS_USE_DUALSTACK_ENDPOINT"
+                        .formatted(Failures.sentence(failure))));
+  }
+
+  /** The SDK counts its attempts to send. Timeouts and interruptions have their own classes. */
+  private static boolean nothingWasSent(SdkException failure) {
+    return failure.getClass() == SdkClientException.class
+        && Failures.chain(failure).stream()
+            .noneMatch(cause ->
+                cause instanceof IOException
+                    || (cause instanceof SdkException sdk && sdk.numAttempts() != null));
+  }
+}
