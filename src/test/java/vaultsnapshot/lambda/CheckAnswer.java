@@ -32,8 +32,11 @@ record CheckAnswer(boolean passed, Map<String, JsonObject> byName) {
     return with("failed");
   }
 
+  /** Leaves out the checks that only await a backup. */
   List<String> notTriedNames() {
-    return with("not-tried");
+    return with("not-tried").stream()
+        .filter(name -> !finding(name).startsWith("Not checked yet"))
+        .toList();
   }
 
   List<String> passedNames() {

@@ -80,6 +80,7 @@ final class FunctionSetup {
             rule(tier)
                 .filter(filter -> filter.tag(tag -> tag.key("retention").value(tier)))
                 .expiration(expiration -> expiration.days(kept))
+                .noncurrentVersionExpiration(older -> older.noncurrentDays(7))
                 .build()));
     s3().putBucketLifecycleConfiguration(request ->
         request.bucket(bucket).lifecycleConfiguration(lifecycle -> lifecycle.rules(rules)));

@@ -3,6 +3,7 @@ package vaultsnapshot.core.s3;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.AbortIncompleteMultipartUpload;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
@@ -19,6 +20,8 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param removesVersions whether current or older versions expire, after some days or at a date
  * @param archives whether objects move to a storage class in which they can't be read
  * @param abortDays the age at which incomplete uploads are aborted
+ * @param noncurrentDays how long deleted objects stay; empty if some versions stay for ever
+ * @param filtersBySize whether it applies only to objects of some sizes
  */
 public record LifecycleRule(
     String id,
@@ -28,7 +31,9 @@ public record LifecycleRule(
     Optional<Integer> expirationDays,
     boolean removesVersions,
     boolean archives,
-    Optional<Integer> abortDays) {
+    Optional<Integer> abortDays,
+    Optional<Integer> noncurrentDays,
+    boolean filtersBySize) {
 
   static LifecycleRule of(software.amazon.awssdk.services.s3.model.LifecycleRule rule) {
     Optional<LifecycleRuleFilter> filter = Optional.ofNullable(rule.filter());
@@ -55,7 +60,16 @@ public record LifecycleRule(
         rule.transitions().stream()
             .anyMatch(move -> BucketObject.ARCHIVES.contains(move.storageClassAsString())),
         Optional.ofNullable(rule.abortIncompleteMultipartUpload())
-            .map(AbortIncompleteMultipartUpload::daysAfterInitiation));
+            .map(AbortIncompleteMultipartUpload::daysAfterInitiation),
+        Optional.ofNullable(rule.noncurrentVersionExpiration())
+            .filter(older -> Optional.ofNullable(older.newerNoncurrentVersions()).orElse(0) == 0)
+            .map(NoncurrentVersionExpiration::noncurrentDays),
+        Stream.of(
+                filter.map(LifecycleRuleFilter::objectSizeGreaterThan),
+                filter.map(LifecycleRuleFilter::objectSizeLessThan),
+                and.map(LifecycleRuleAndOperator::objectSizeGreaterThan),
+                and.map(LifecycleRuleAndOperator::objectSizeLessThan))
+            .anyMatch(bytes -> bytes.orElse(0L) > 1));
   }
 
   @SuppressWarnings("deprecation") // Other tools still write this older form.
@@ -67,5 +81,10 @@ public record LifecycleRule(
   /** Whether the rule applies to some or all keys that begin with {@code directory}. */
   public boolean appliesTo(String directory) {
     return directory.startsWith(prefix) || prefix.startsWith(directory);
+  }
+
+  /** Whether the rule applies to all objects in {@code directory} that have its tags. */
+  public boolean covers(String directory) {
+    return directory.startsWith(prefix) && !filtersBySize;
   }
 }

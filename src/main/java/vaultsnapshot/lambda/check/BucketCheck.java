@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
@@ -29,6 +30,9 @@ public record BucketCheck(Bucket bucket) {
 
   /** The condition key of statements that exempt administrators. */
   private static final String ADMINISTRATORS = "aws:PrincipalArn";
+
+  /** For so long, you can bring back a deleted or expired snapshot. */
+  private static final int NONCURRENT_DAYS = 7;
 
   private record Finding(SetupReport.Result result, String text) {}
 
@@ -99,11 +103,11 @@ public record BucketCheck(Bucket bucket) {
     List<String> differences = new ArrayList<>();
     Optional<RetentionDays> days = bucket.settings().retentionDays();
     for (Tier tier : Tier.values()) {
-      Optional<Integer> found =
+      List<LifecycleRule> own =
           rules.stream()
               .filter(rule -> rule.tags().equals(Map.of(Tier.TAG, tier.tagValue())))
-              .flatMap(rule -> rule.expirationDays().stream())
-              .min(Integer::compareTo);
+              .toList();
+      Optional<Integer> found = shortest(own, LifecycleRule::expirationDays);
       Optional<Integer> expected = days.map(tier::days).or(() -> found);
       if (found.isEmpty()) {
         // Only earlier versions used the other tags.
@@ -115,11 +119,44 @@ public record BucketCheck(Bucket bucket) {
             "%s snapshots expire after %s days, expected %s"
                 .formatted(tier.tagValue(), found.get(), expected.orElseThrow()));
       }
+      if (found.isPresent() && !coverAll(own, LifecycleRule::expirationDays)) {
+        differences.add("only some " + tier.tagValue() + " snapshots expire");
+      } else if (found.isPresent() && !coverAll(own, LifecycleRule::noncurrentDays)) {
+        differences.add(
+            "no NoncurrentVersionExpiration for all versions of %s snapshots, so a versioned bucket keeps them for ever"
+                .formatted(tier.tagValue()));
+      }
     }
-    if (rules.stream().noneMatch(rule -> rule.abortDays().isPresent())) {
+    shortest(rules, LifecycleRule::noncurrentDays)
+        .filter(kept -> kept < NONCURRENT_DAYS)
+        .ifPresent(kept ->
+            differences.add(
+                "NoncurrentDays is %d, so you can't bring back deleted snapshots for %d days"
+                    .formatted(kept, NONCURRENT_DAYS)));
+    rules.stream()
+        .filter(
+            rule -> rule.removesVersions() && !Tier.isTag(rule.tags().getOrDefault(Tier.TAG, "")))
+        .forEach(rule ->
+            differences.add(
+                "the rule %s deletes snapshots that you have tagged to keep them"
+                    .formatted(rule.id())));
+    if (!coverAll(rules, LifecycleRule::abortDays)) {
       differences.add("no AbortIncompleteMultipartUpload, so you pay for leftovers of failed runs");
     }
     return differences;
+  }
+
+  private static Optional<Integer> shortest(
+      List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
+    return rules.stream().flatMap(rule -> days.apply(rule).stream()).min(Integer::compareTo);
+  }
+
+  /** Returns whether a rule has this action for the cluster's whole folder. */
+  private boolean coverAll(
+      List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
+    return rules.stream()
+        .anyMatch(
+            rule -> rule.covers(bucket.settings().keyPrefix()) && days.apply(rule).isPresent());
   }
 
   private Finding checkPolicy(Optional<String> json) {

@@ -101,6 +101,12 @@ public final class SetupCheck {
       throws InterruptedException {
     Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
     if (node.isEmpty()) {
+      if (vault.addresses().stream().anyMatch(address -> address.toString().contains("["))) {
+        add(
+            "IPv6",
+            WARNING,
+            "The template's function has only IPv4. Use IPv4 addresses in VaultAddr.");
+      }
 
       return;
     }
@@ -115,7 +121,7 @@ public final class SetupCheck {
     }
     if (session.get().token().kind() == VaultToken.Kind.LIMITED) {
       add("token", WARNING, LIMITED_LOGIN);
-      markUntried("snapshot capability");
+      add("snapshot capability", NOT_TRIED, "Not checked, because this would use up the token.");
     } else {
       check(
           "snapshot capability",
@@ -168,7 +174,14 @@ public final class SetupCheck {
                 "A test upload worked and left nothing in the bucket. Permissions, KMS key and bucket policy are correct.")
         .ifPresent(this::checkEncryption);
     checkOverwriting(catalog.bucket(), newest);
-    check("bucket: tags", () -> readTags(catalog, newest), finding -> finding);
+    if (newest.isEmpty()) {
+      add("bucket: tags", NOT_TRIED, SetupReport.AWAITS_BACKUP);
+    } else {
+      check(
+          "bucket: tags",
+          () -> catalog.retention(newest.get().name()),
+          _ -> "s3:GetObjectTagging is granted.");
+    }
     checks.addAll(new BucketCheck(catalog.bucket()).checks());
   }
 
@@ -182,10 +195,7 @@ public final class SetupCheck {
       Optional<String> key = newest.map(listed -> listed.name().receiptKey());
       Optional<String> receipt = key.isPresent() ? bucket.text(key.get()) : Optional.empty();
       if (receipt.isEmpty()) {
-        add(
-            name,
-            PASSED,
-            "Not checked yet. If your store isn't Amazon S3, check again after a backup.");
+        add(name, NOT_TRIED, SetupReport.AWAITS_BACKUP);
         return;
       }
       bucket.put(key.orElseThrow(), receipt.get());
@@ -223,16 +233,6 @@ public final class SetupCheck {
               .formatted(dependencies.temporaryDirectory(), usable, newest.get().sizeBytes()));
     }
     return usable;
-  }
-
-  private static String readTags(SnapshotCatalog catalog, Optional<ListedSnapshot> newest)
-      throws IOException, InterruptedException {
-
-    if (newest.isEmpty()) {
-      return "Not checked, because the bucket contains no snapshot yet.";
-    }
-    catalog.retention(newest.get().name());
-    return "s3:GetObjectTagging is granted.";
   }
 
   private String requireOwnFolder(SnapshotCatalog catalog)

@@ -10,13 +10,15 @@ import vaultsnapshot.core.text.RecordJson;
  * @param cluster the name from {@code CLUSTER_NAME}
  */
 public record SetupReport(String cluster, List<Check> checks) {
+  /** The finding of a check that isn't tried although nothing is wrong. */
+  static final String AWAITS_BACKUP = "Not checked yet. Check again after a backup.";
 
   public enum Result {
     PASSED,
     /** Backups work, but you should change the setting. */
     WARNING,
     FAILED,
-    /** An earlier check failed that this one depends on. */
+    /** This check depends on one that failed, or on a backup. */
     NOT_TRIED
   }
 
@@ -30,7 +32,10 @@ public record SetupReport(String cluster, List<Check> checks) {
   /** Returns whether a backup would probably succeed. */
   public boolean passed() {
     return checks.stream()
-        .allMatch(check -> check.result() == Result.PASSED || check.result() == Result.WARNING);
+        .allMatch(check ->
+            check.result() == Result.PASSED
+                || check.result() == Result.WARNING
+                || check.finding().equals(AWAITS_BACKUP));
   }
 
   /** Returns the result as indented JSON. */

@@ -62,7 +62,9 @@ final class BucketSettingsTest {
                 Optional.of(14),
                 true,
                 false,
-                Optional.empty()),
+                Optional.empty(),
+                Optional.of(7),
+                false),
             new LifecycleRule(
                 "tag",
                 false,
@@ -71,13 +73,42 @@ final class BucketSettingsTest {
                 Optional.empty(),
                 true,
                 false,
-                Optional.empty()),
+                Optional.empty(),
+                Optional.empty(),
+                false),
             new LifecycleRule(
-                "old", true, "vault/", Map.of(), Optional.empty(), false, false, Optional.of(1)),
+                "old",
+                true,
+                "vault/",
+                Map.of(),
+                Optional.empty(),
+                false,
+                false,
+                Optional.of(1),
+                Optional.empty(),
+                false),
             new LifecycleRule(
-                "prefix", true, "logs/", Map.of(), Optional.of(5), true, false, Optional.empty()),
+                "prefix",
+                true,
+                "logs/",
+                Map.of(),
+                Optional.of(5),
+                true,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                false),
             new LifecycleRule(
-                "size", true, "", Map.of(), Optional.empty(), false, false, Optional.empty()));
+                "size",
+                true,
+                "",
+                Map.of(),
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                true));
   }
 
   @Test

@@ -276,7 +276,9 @@ public final class FakeBucket implements AutoCloseable {
             rules.append(
                 rule.formatted(
                     "<Tag><Key>retention</Key><Value>" + tier + "</Value></Tag>",
-                    "<Expiration><Days>" + days + "</Days></Expiration>")));
+                    "<Expiration><Days>"
+                        + days
+                        + "</Days></Expiration><NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>")));
     rules.append(
         rule.formatted(
             "",

@@ -23,7 +23,16 @@ final class LifecycleRuleTest {
   void ruleAppliesIfPrefixesOverlap(String prefix, boolean applies) {
     LifecycleRule rule =
         new LifecycleRule(
-            "rule", true, prefix, Map.of(), Optional.empty(), false, false, Optional.empty());
+            "rule",
+            true,
+            prefix,
+            Map.of(),
+            Optional.empty(),
+            false,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            false);
     assertThat(rule.appliesTo("prod/")).isEqualTo(applies);
   }
 

@@ -19,6 +19,9 @@ import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.template.ExampleStack;
 
 final class BucketCheckTest {
+  private static final String SEVEN_DAYS =
+      "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>";
+
   private StorageSettings settings = new StorageSettings("backups", "prod", false);
   @AutoClose private final FakeBucket bucket = new FakeBucket();
   private final List<String> rules = completeRules();
@@ -60,6 +63,29 @@ final class BucketCheckTest {
             "",
             "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"));
     assertThat(check("bucket: lifecycle").result()).isEqualTo(FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'<Noncurrent.*</NoncurrentVersionExpiration>', '', keeps them for ever",
+    "</NoncurrentDays>, $0<NewerNoncurrentVersions>1</NewerNoncurrentVersions>, keeps them for ever",
+    ">7<, >1<, NoncurrentDays is 1",
+    ">7<, >6<, NoncurrentDays is 6",
+    "prod/, prod/2026, only some hourly snapshots expire",
+    "</And>, <ObjectSizeGreaterThan>131072</ObjectSizeGreaterThan>$0, only some hourly",
+    ">daily<, >kept<, tagged to keep them"
+  })
+  void rulesThatBreakAPromiseAreReported(String from, String to, String finding) throws Exception {
+    rules.replaceAll(rule -> rule.replaceAll(from, to));
+    SetupReport.Check lifecycle = check("bucket: lifecycle");
+    assertThat(lifecycle.result()).isEqualTo(WARNING);
+    assertThat(lifecycle.finding()).contains(finding);
+  }
+
+  @Test
+  void deletedSnapshotsMayStayLonger() throws Exception {
+    rules.replaceAll(rule -> rule.replace(">7<", ">30<"));
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(PASSED);
   }
 
   @Test
@@ -180,7 +206,7 @@ final class BucketCheckTest {
   }
 
   private static String days(int days) {
-    return "<Expiration><Days>" + days + "</Days></Expiration>";
+    return "<Expiration><Days>" + days + "</Days></Expiration>" + SEVEN_DAYS;
   }
 
   private static String templatePolicy() {

@@ -74,7 +74,10 @@ final class SetupCheckTest {
     assertThat(finding(checks, "login")).contains("accepted");
     assertThat(finding(checks, "snapshot capability"))
         .isEqualTo("The token has the capabilities [read] for sys/storage/raft/snapshot.");
-    assertThat(finding(checks, "bucket: tags")).contains("contains no snapshot yet");
+    assertThat(checks.checks())
+        .filteredOn(check -> check.finding().startsWith("Not checked yet"))
+        .extracting(SetupReport.Check::result)
+        .containsExactly(NOT_TRIED, NOT_TRIED);
     assertThat(bucket.keys()).isEmpty();
     assertThat(bucket.unfinishedUploads()).isZero();
     assertThat(bucket.requests("POST .*uploads.*")).hasSize(1);
@@ -259,6 +262,7 @@ final class SetupCheckTest {
     vault.serveSnapshot(SyntheticSnapshot.small(100));
     backup.run(EVENT);
     assertThat(finding(check(), "bucket: overwriting")).contains("refuses");
+    assertThat(names(check(), SetupReport.Result.PASSED)).contains("bucket: tags");
 
     bucket.answering("PUT .*json \\[]", json(200, ""));
     SetupReport checks = check();
@@ -277,12 +281,13 @@ final class SetupCheckTest {
 
   private static void assertBucketIsChecked(SetupReport checks) {
     assertThat(names(checks, SetupReport.Result.PASSED))
-        .contains("bucket: list", "bucket: look up", "bucket: write", "bucket: tags");
+        .contains("bucket: list", "bucket: look up", "bucket: write");
   }
 
   private static List<String> names(SetupReport checks, SetupReport.Result result) {
     return checks.checks().stream()
         .filter(check -> check.result() == result)
+        .filter(check -> result != NOT_TRIED || !check.finding().equals(SetupReport.AWAITS_BACKUP))
         .map(SetupReport.Check::name)
         .toList();
   }
