@@ -45,6 +45,9 @@ final class ManualBackup {
     Instant deadline = Deadlines.transfer();
     try (S3Client s3 = S3Clients.build(settings.storage());
         ProgressLine progress = new ProgressLine(context)) {
+      if (context.terminal() && !quiet) {
+        context.note("Taking a snapshot of " + settings.storage().cluster() + ".");
+      }
       PrintStream log =
           quiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
       RunDependencies dependencies =
@@ -53,7 +56,9 @@ final class ManualBackup {
               _ -> secret,
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
               PartBuffers.forHeap(),
-              Log.to(log, context.clock()),
+              context.terminal()
+                  ? Log.toPeople(log, context.clock())
+                  : Log.to(log, context.clock()),
               progress,
               context.clock(),
               Thread::sleep,

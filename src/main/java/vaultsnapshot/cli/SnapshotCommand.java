@@ -16,7 +16,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
     name = "snapshot",
     mixinStandardHelpOptions = true,
     header = "Take a snapshot now and store it in S3.",
-    description = "The result is on standard output, the log on standard error.")
+    description =
+        "The result is on standard output. A terminal also shows the progress and warnings. Without a terminal, the log is on standard error, as JSON.")
 final class SnapshotCommand implements Callable<Integer> {
   private final CommandContext context;
 

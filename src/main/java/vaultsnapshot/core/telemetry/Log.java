@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -15,8 +16,10 @@ import vaultsnapshot.core.text.Printable;
 /**
  * Writes log lines as JSON objects. Use it instead of Lambda's own logger, which would wrap each
  * object into a string.
+ *
+ * @param forPeople whether to write only problems, and as sentences
  */
-public record Log(PrintStream out, InstantSource clock, List<LogField> context) {
+public record Log(PrintStream out, InstantSource clock, List<LogField> context, boolean forPeople) {
   enum Level {
     INFO,
     WARN,
@@ -29,12 +32,18 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context) 
 
   /** Returns a log that writes to {@code out} and never closes it. */
   public static Log to(PrintStream out, InstantSource clock) {
-    return new Log(out, clock, List.of());
+    return new Log(out, clock, List.of(), false);
+  }
+
+  /** Returns a log for a terminal. */
+  public static Log toPeople(PrintStream out, InstantSource clock) {
+    return new Log(out, clock, List.of(), true);
   }
 
   /** Returns a log that adds these fields to every line. */
   public Log with(LogField... fields) {
-    return new Log(out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList());
+    return new Log(
+        out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList(), forPeople);
   }
 
   /** Logs an event of normal operation. */
@@ -95,7 +104,18 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context) 
    * lines of several threads apart.
    */
   void write(JsonObject line) {
-    out.writeBytes((Printable.line(line.toString()) + "\n").getBytes(StandardCharsets.UTF_8));
+    if (forPeople && Json.text(line, "level").orElse("").equals(Level.INFO.name())) {
+      return;
+    }
+    String text = forPeople ? sentence(line) : line.toString();
+    out.writeBytes((Printable.line(text) + "\n").getBytes(StandardCharsets.UTF_8));
     out.flush();
+  }
+
+  private static String sentence(JsonObject line) {
+    return Stream.of("message", "error", "reason", "unknownContent")
+        .flatMap(name -> Json.text(line, name).stream())
+        .map(text -> text.replaceFirst("\\.$", ""))
+        .collect(Collectors.joining(": ", "Warning: ", "."));
   }
 }

@@ -37,6 +37,16 @@ final class LogTest {
           () -> Instant.parse("2026-11-23T02:00:00Z"));
 
   @Test
+  void peopleGetOnlyProblemsAsSentences() {
+    Log plain =
+        Log.toPeople(new PrintStream(writes, false, StandardCharsets.UTF_8), log.clock())
+            .with(field("cluster", "prod"));
+    plain.info("Stage completed");
+    plain.warn("The token stays valid.", field("reason", "denied"));
+    assertThat(writes.writes).containsExactly("Warning: The token stays valid: denied.\n");
+  }
+
+  @Test
   void lineContainsContextAndFields() {
     log.with(field("cluster", "production"), field("requestId", "1b0f"))
         .info("Stage done", field("stage", "login"), field("milliseconds", 40), field("ok", true));
