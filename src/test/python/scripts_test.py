@@ -102,7 +102,7 @@ class ScriptsTest(unittest.TestCase):
         write_script(self.folder / "vault", "echo canary")
         write_script(self.folder / "aws", "stat --format=%a secret.json; cat secret.json")
         (self.folder / "vault-ca.pem").write_text("certificate")
-        section = (ROOT / "docs/install.md").read_text().split("\n## ")[2]
+        section = (ROOT / "docs/manual-setup.md").read_text().split("\n## ")[2]
         commands = "".join(re.findall("```sh\n(.*?)```", section, re.DOTALL))
         environment = {**os.environ, "PATH": f"{self.folder}:{os.environ['PATH']}"}
         stored = subprocess.run(["bash", "-ec", f"umask 022; {commands} umask"], cwd=self.folder, env=environment,

@@ -30,6 +30,7 @@ final class ArchitectureTest {
           "lambda.audit",
           "lambda.check",
           "cli",
+          "cli.setup",
           "cli.selection",
           "cli.terminal",
           "recovery.recover",

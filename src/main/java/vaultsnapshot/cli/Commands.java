@@ -40,13 +40,13 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "Variables: SNAPSHOT_BUCKET, CLUSTER_NAME, AWS_REGION, AWS_PROFILE, VAULT_ADDR,",
       "VAULT_TOKEN, VAULT_CACERT, VAULT_TLS_SERVER_NAME, VAULT_CLIENT_CERT and _KEY",
       "(also with BAO_), HTTPS_PROXY, NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING.",
-      "Exit codes: 0 success, 1 a snapshot is damaged or has no receipt, 2 wrong",
-      "arguments or settings, 3 any other failure, 130 interrupted with Ctrl-C."
+      "Exit codes: 0 success, 1 a damaged snapshot, a missing receipt or a failed",
+      "check, 2 wrong arguments or settings, 3 any other failure, 130 Ctrl-C."
     })
 record Commands(CommandContext context) implements Callable<Integer> {
   /** Commands that change a cluster, so it must be clear which one the user means. */
   private static final Set<String> CHANGES =
-      Set.of("restore", "recover", "end-pause", "remove-peer", "join", "bootstrap");
+      Set.of("restore", "recover", "end-pause", "remove-peer", "join", "bootstrap", "setup");
 
   /** Runs the command that the arguments name and returns its exit code. */
   int run(String... arguments) {
@@ -87,6 +87,8 @@ record Commands(CommandContext context) implements Callable<Integer> {
         .addSubcommand(new DiffCommand(context))
         .addSubcommand(new EndPauseCommand(context))
         .addSubcommand(new UsageCommand(context))
+        .addSubcommand(new SetupCommand(context))
+        .addSubcommand(new CheckCommand(context))
         .addSubcommand("inspect", inspect)
         .addSubcommand(completion)
         .setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))

@@ -41,6 +41,8 @@ final class CommandsTest {
         "raft",
         "recover",
         "diff",
+        "setup",
+        "check",
         "kv",
         "kv list",
         "kv get"
@@ -101,6 +103,13 @@ final class CommandsTest {
       delimiter = '|',
       value = {
         "list|SNAPSHOT_BUCKET",
+        "setup|--cluster-name",
+        "setup --cluster-name a/b|--cluster-name needs",
+        "setup --cluster-name a --email a,b@c|--email needs",
+        "setup --cluster-name a --role-name root|--role-name needs",
+        "setup --cluster-name a --subnets subnet-1|need each other",
+        "check --config-file missing.toml|can't be read",
+        "check --config-env missing|has no stack_name",
         "list --since yesterday|Use a UTC date or time",
         "list --limit many|is not an int",
         "kv get a --format x|expected one of [table, json]",

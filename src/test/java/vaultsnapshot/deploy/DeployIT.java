@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,11 +51,14 @@ final class DeployIT {
 
   private static final Map<String, GuardedAws> GUARDS = new HashMap<>();
 
+  private static List<String> readme;
   private static DeployedStack stack;
 
   @BeforeAll
-  static void deploy() {
-    stack = new DeployedStack();
+  static void deploy() throws Exception {
+    readme = Page.read("README.md").section("Deploy").commands().lines().toList();
+    assertThat(readme).hasSize(5);
+    stack = new DeployedStack(readme.subList(0, 4));
     for (String name : List.of("Snapshot", "Audit")) {
       GuardedAws guard =
           new GuardedAws(
@@ -74,11 +78,30 @@ final class DeployIT {
   }
 
   @Test
+  void checkPassesAfterTheMailIsConfirmed() throws Exception {
+    String check = readme.getLast() + " && echo exit 0 || echo exit $?";
+    assertThat(stack.type(check))
+        .containsPattern("minutes.\\s+failed +alarm mail +you@example.com gets no alarms yet")
+        .contains("exit 1");
+    stack.confirmMail();
+    String screen = stack.type(check);
+    assertThat(screen).contains("has confirmed its subscription", "All is well.", "exit 0");
+    assertThat(screen.lines()).hasSizeLessThan(16);
+
+    String printed =
+        screen.lines().filter(line -> line.startsWith("  ")).collect(Collectors.joining("\n"));
+    assertThat(stack.type(Shell.awsCli(stack.aws()) + printed + "\n./vault-snapshot list"))
+        .contains("-by-hand.snap");
+    assertThat(stack.type("./vault-snapshot check --stack-name missing || echo exit $?"))
+        .contains("doesn't exist in eu-central-1", "exit 2");
+  }
+
+  @Test
   void scheduleStoresSnapshots() {
     Waiting.until(
         "a scheduled snapshot with its receipt",
         LIMIT,
-        () -> keys().stream().anyMatch(key -> key.matches("prod/[0-9]{8}T[0-9]{6}Z\\.json")));
+        () -> keys().stream().anyMatch(key -> key.matches("production/[0-9]{8}T[0-9]{6}Z\\.json")));
   }
 
   @Test
@@ -103,7 +126,7 @@ final class DeployIT {
   }
 
   @Test
-  void secondClusterGetsItsOwnStack() {
+  void secondClusterGetsItsOwnStack() throws Exception {
     Map<String, String> second = stack.deploySecondCluster();
     JsonObject receipt = stack.invoke(second.getOrDefault("SnapshotFunction", ""), "{}");
     assertThat(receipt.get("cluster").getAsString()).isEqualTo("staging");
@@ -111,7 +134,7 @@ final class DeployIT {
         .isEqualTo(second.get("Bucket"))
         .isNotEqualTo(stack.physicalId("Bucket"));
     assertThat(stack.invoke("SnapshotFunction", "{}").get("cluster").getAsString())
-        .isEqualTo("prod");
+        .isEqualTo("production");
   }
 
   @Test
@@ -136,7 +159,7 @@ final class DeployIT {
   void alarmReachesTheMailTopic() {
     String topic = stack.physicalId("AlarmTopic");
     assertThat(stack.aws("sns list-subscriptions-by-topic --topic-arn " + topic))
-        .contains("\"Protocol\": \"email\"", "\"Endpoint\": \"ops@example.com\"");
+        .contains("\"Protocol\": \"email\"", "\"Endpoint\": \"you@example.com\"");
     String queue =
         stack.aws("sqs create-queue --queue-name mail --query QueueUrl").replace("\"", "");
     stack.aws(
@@ -146,16 +169,16 @@ final class DeployIT {
         "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
             + stack.physicalId("ClusterTooOldAlarm"));
     assertThat(stack.aws("sqs receive-message --wait-time-seconds 20 --queue-url " + queue))
-        .contains("The newest scheduled snapshot of prod is older than 3 hours");
+        .contains("The newest scheduled snapshot of production is older than 3 hours");
   }
 
   /** The second shell installs again what the first one has uninstalled. */
   @Test
   @Tag("vault")
   void documentedCommandsWork(@TempDir Path folder) throws Exception {
-    Page install = Page.read("docs/install.md");
+    Page manual = Page.read("docs/manual-setup.md");
     Page operations = Page.read("docs/operations.md");
-    String storeLogin = install.section("2.").commands();
+    String storeLogin = manual.section("2.").commands();
     String commands =
         String.join(
             "",
@@ -163,17 +186,18 @@ final class DeployIT {
             "vault() { '%s' \"$@\"; }\n".formatted(InstalledTools.openBao()),
             // The stack is already deployed, and the other tests need it and its secret.
             "sam() { :; }\nSTACK=another\n",
-            install.section("1.").commands(),
+            manual.section("1.").commands(),
             storeLogin,
             storeLogin.substring(0, storeLogin.indexOf("aws secretsmanager")),
             operations.section("Replace the login").commands(),
-            install.section("Uninstall").commands(),
+            Page.read("docs/install.md")
+                .section("Uninstall")
+                .commands()
+                .replace("vault-snapshot", "another"),
             "vault auth disable approle\n",
             operations.section("Variables").commands(),
             operations.section("Take a backup by hand").commands(),
-            "jq . answer.json\n",
-            install.section("4.").commands(),
-            install.section("5.").commands());
+            "jq . answer.json\n");
     Files.createSymbolicLink(
         folder.resolve("events"), InstalledTools.projectFolder().resolve("events"));
     try (LocalCluster cluster = LocalCluster.start(1)) {
@@ -184,7 +208,7 @@ final class DeployIT {
       environment.put("VAULT_TOKEN", cluster.keys().rootToken());
       for (Shell shell : Shell.values()) {
         assertThat(shell.type(commands, folder, environment))
-            .contains("-before-upgrade.snap", "\"checked\"", "-by-hand.snap")
+            .contains("-before-upgrade.snap")
             .doesNotContain("FunctionError");
       }
     }
@@ -205,7 +229,7 @@ final class DeployIT {
     String bucket = stack.physicalId("Bucket");
     String key = stack.invoke("SnapshotFunction", "{}").get("key").getAsString();
     List<String> old =
-        IntStream.range(0, 4).mapToObj("prod/20200101T0%d0000Z.snap"::formatted).toList();
+        IntStream.range(0, 4).mapToObj("production/20200101T0%d0000Z.snap"::formatted).toList();
     S3Client s3 = stack.aws().s3();
     for (String copy : old) {
       s3.copyObject(request ->

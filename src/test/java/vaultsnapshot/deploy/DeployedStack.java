@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,49 +16,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.lambda.PreparedCluster;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCa;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.function.LambdaHost;
 import vaultsnapshot.template.Place;
 import vaultsnapshot.template.Stack;
 import vaultsnapshot.template.Template;
 
-/** The stacks that {@code sam deploy} creates in LocalStack for two clusters. */
+/** The stacks that the README's commands create in LocalStack for two clusters. */
 final class DeployedStack implements AutoCloseable {
   private static final String NAME = "vault-snapshot";
   private static final String SECOND_NAME = "vault-snapshot-staging";
-  private static final String PARAMETERS = "(?s)parameter_overrides = \\[.*?\\]";
 
   private final WorkFolder folder = WorkFolder.temporary("deploy");
-  private final PreparedCluster cluster = PreparedCluster.shared();
+  private final Path project = folder.resolve("project");
+  private final LocalCluster cluster = LocalCluster.start(1);
   private final LambdaHost host = LambdaHost.start();
   private final LocalAws aws = LocalAws.start(host.localstackEnvironment());
   private final Map<String, String> parameters = new HashMap<>();
   private final Map<String, String> environment;
   private final Map<String, String> physicalIds;
 
-  DeployedStack() {
-    environment = new HashMap<>(aws.environment());
+  /** Types these commands, which must end with {@code sam deploy}. */
+  DeployedStack(List<String> commands) throws IOException, InterruptedException {
+    // Maven can need this machine's variables.
+    environment = new HashMap<>(System.getenv());
+    environment.keySet().removeIf(name -> name.matches("(AWS|VAULT|BAO|SAM)_.*"));
+    environment.putAll(aws.environment());
+    environment.put("HOME", folder.path().toString());
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("VAULT_ADDR", cluster.vaultAddress());
+    environment.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     environment.put("AWS_ENDPOINT_URL", endpoint());
     environment.put("AWS_ENDPOINT_URL_S3", endpoint());
     environment.put("AWS_CA_BUNDLE", aws.caFile().toString());
     environment.put("SAM_CLI_TELEMETRY", "0");
-    JsonObject secret = cluster.secret();
-    parameters.put("ClusterName", "prod");
-    parameters.put("VaultAddr", secret.remove("address").getAsString());
+    writeProject();
+    for (String command : commands) {
+      type(command);
+    }
+    physicalIds = physicalIds(NAME);
+    parameters.put("ClusterName", "production");
+    parameters.put("VaultAddr", cluster.vaultAddress());
     parameters.put(
         "CredentialsSecretArn",
-        aws.secretsManager()
-            .createSecret(create -> create.name(NAME).secretString(secret.toString()))
-            .arn());
-    parameters.put("AlarmEmail", "ops@example.com");
-    parameters.put("Schedule", "rate(1 minute)");
-    writeProject();
-    run(InstalledTools.samPython(), "samcli", "deploy");
-    physicalIds = physicalIds(NAME);
+        aws.secretsManager().describeSecret(secret -> secret.secretId(NAME)).arn());
+    parameters.put("AlarmEmail", "you@example.com");
     addLifecycleRules();
+    addEncryption();
   }
 
   /** LocalStack ignores the lifecycle rules of a bucket in a template. */
@@ -68,9 +80,33 @@ final class DeployedStack implements AutoCloseable {
             .formatted(physicalId("Bucket"), rules.replace(" ", "")));
   }
 
-  /** Deploys the stack of a second cluster, as samconfig.toml says. Returns its physical IDs. */
-  Map<String, String> deploySecondCluster() {
-    run(InstalledTools.samPython(), "samcli", "deploy", "--config-env", "staging");
+  /** LocalStack ignores the bucket's key too. */
+  private void addEncryption() {
+    String key =
+        aws("kms describe-key --output text --query KeyMetadata.Arn --key-id " + physicalId("Key"));
+    aws(
+        "s3api put-bucket-encryption --bucket %s --server-side-encryption-configuration Rules=[{ApplyServerSideEncryptionByDefault={SSEAlgorithm=aws:kms,KMSMasterKeyID=%s}}]"
+            .formatted(physicalId("Bucket"), key));
+  }
+
+  /** Types a command on a terminal, answers its questions, and returns the screen. */
+  String type(String command) throws IOException, InterruptedException {
+    String programs =
+        "vault() { '%s' \"$@\"; }\nsam() { '%s' -m samcli \"$@\"; }\n"
+            .formatted(InstalledTools.openBao(), InstalledTools.samPython());
+    return new Terminal(project, environment)
+        .run(
+            programs + command,
+            screen ->
+                screen.endsWith("hidden): ")
+                    ? cluster.keys().rootToken()
+                    : screen.endsWith("Set this up? ") ? "y" : "");
+  }
+
+  /** Deploys the stack of a second cluster, as setup says. Returns its physical IDs. */
+  Map<String, String> deploySecondCluster() throws IOException, InterruptedException {
+    String screen = type("./vault-snapshot setup --cluster-name staging --email you@example.com");
+    type(screen.lines().filter(line -> line.contains("sam deploy")).findFirst().orElseThrow());
     Map<String, String> ids = physicalIds(SECOND_NAME);
     host.connect(ids.getOrDefault("SnapshotFunction", ""), function -> function.using(aws));
     return ids;
@@ -85,35 +121,42 @@ final class DeployedStack implements AutoCloseable {
         .collect(Collectors.toMap(ids -> ids[0], ids -> ids[1]));
   }
 
-  /** The same files as in the release archive, with edited parameters. */
-  private void writeProject() {
-    Map<String, String> secondCluster = new HashMap<>(parameters);
-    secondCluster.put("ClusterName", "staging");
-    Path project = InstalledTools.projectFolder();
-    try {
-      Files.createSymbolicLink(folder.resolve("events"), project.resolve("events"));
-      Files.copy(project.resolve("target/function.zip"), folder.resolve("function.zip"));
-      Files.writeString(
-          folder.resolve("template.yaml"),
-          Files.readString(project.resolve("template.yaml"))
-              .replace("CodeUri: .\n", "CodeUri: function.zip\n"));
-      Files.writeString(
-          folder.resolve("samconfig.toml"),
-          Files.readString(project.resolve("samconfig.toml"))
-              .replaceAll("template_file = .*", "")
-              .replaceFirst(PARAMETERS, parameters(parameters))
-              .replaceFirst(
-                  "(?s)(staging.deploy.parameters.*)" + PARAMETERS,
-                  "$1" + parameters(secondCluster)));
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+  /** Copies what the commands need of a clone, with a schedule that the tests can wait for. */
+  private void writeProject() throws IOException, InterruptedException {
+    Files.createDirectories(project.resolve("src"));
+    type(
+        "from='%s'; cp -R \"$from\"/{.mvn,events,pom.xml,samconfig.toml,template.yaml} .; cp -R \"$from/src/main\" src"
+            .formatted(InstalledTools.projectFolder()));
+    Path config = project.resolve("samconfig.toml");
+    Files.writeString(
+        config,
+        Files.readString(config).replaceFirst("# 'Schedule=.*", "'Schedule=\"rate(1 minute)\"',"));
+    // The real script would build the jar again.
+    Path command =
+        Files.writeString(
+            project.resolve("vault-snapshot"),
+            "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -Djavax.net.ssl.trustStore='%s' -Djavax.net.ssl.trustStorePassword=%s -jar '%s' \"$@\"\n"
+                .formatted(
+                    aws.trustStore(),
+                    LocalCa.TRUST_STORE_PASSWORD,
+                    InstalledTools.commandLineJar()));
+    assertThat(command.toFile().setExecutable(true)).isTrue();
   }
 
-  private static String parameters(Map<String, String> values) {
-    return values.entrySet().stream()
-        .map(parameter -> "'%s=\"%s\"'".formatted(parameter.getKey(), parameter.getValue()))
-        .collect(Collectors.joining(", ", "parameter_overrides = [", "]"));
+  /** Does what the link in the mail from AWS does. */
+  void confirmMail() throws IOException {
+    URI tokens =
+        URI.create(
+            endpoint().replace("https:", "http:")
+                + "/_aws/sns/subscription-tokens/"
+                + physicalId("AlarmMail"));
+    try (InputStream answer = tokens.toURL().openStream()) {
+      JsonObject token =
+          Json.object(new String(answer.readAllBytes(), StandardCharsets.UTF_8)).orElseThrow();
+      aws(
+          "sns confirm-subscription --topic-arn %s --token %s"
+              .formatted(physicalId("AlarmTopic"), token.get("subscription_token").getAsString()));
+    }
   }
 
   /**
@@ -168,9 +211,10 @@ final class DeployedStack implements AutoCloseable {
     Path errors = folder.resolve("errors");
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .directory(folder.path().toFile())
+            .directory(project.toFile())
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
+    builder.environment().clear();
     builder.environment().putAll(environment);
     try {
       int code = folder.start(builder).onExit().join().exitValue();
@@ -204,6 +248,7 @@ final class DeployedStack implements AutoCloseable {
   public void close() {
     aws.close();
     host.close();
+    cluster.close();
     folder.close();
   }
 }

@@ -1,4 +1,4 @@
-/** Deploys the template into LocalStack, as docs/install.md describes. */
+/** Deploys the template into LocalStack, as the README describes. */
 @NullMarked
 package vaultsnapshot.deploy;
 

@@ -16,7 +16,9 @@ import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.VaultPolicy;
 
-/** The check finds what would stop a backup, and docs/install.md has the least possible policy. */
+/**
+ * The check finds what would stop a backup, and docs/manual-setup.md has the least possible policy.
+ */
 final class CheckIT {
   private static final VaultPolicy POLICY = InstallGuide.read().policy();
 

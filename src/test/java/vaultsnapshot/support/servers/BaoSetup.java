@@ -20,7 +20,9 @@ public final class BaoSetup {
     this.api = api;
   }
 
-  /** Creates the policy from {@code docs/install.md}, under the name {@link #SNAPSHOT_POLICY}. */
+  /**
+   * Creates the policy from {@code docs/manual-setup.md}, under the name {@link #SNAPSHOT_POLICY}.
+   */
   public void snapshotPolicy() {
     policy(SNAPSHOT_POLICY, InstallGuide.read().policy().hcl());
   }
