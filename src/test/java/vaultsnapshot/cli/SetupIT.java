@@ -178,6 +178,19 @@ final class SetupIT {
   }
 
   @Test
+  void newLoginGetsTheAddressOfItsCluster() throws IOException {
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    secrets.deleteSecret(request -> request.secretId(stack).forceDeleteWithoutRecovery(true));
+    Files.writeString(
+        file,
+        Files.readString(file).replace(variables.get("VAULT_ADDR"), "https://127.0.0.2:8200"));
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    assertThat(Files.readString(file))
+        .contains(variables.get("VAULT_ADDR"))
+        .doesNotContain("127.0.0.2");
+  }
+
+  @Test
   void policyAndRoleOfTheManualStepsAreKept() throws IOException {
     String rules =
         String.join(

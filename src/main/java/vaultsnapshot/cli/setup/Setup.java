@@ -39,10 +39,14 @@ public record Setup(VaultSession admin, VaultSettings vault) {
   /** Compares the request with Vault, AWS and the file. Changes nothing. */
   public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
     SamConfig config = request.readConfig();
+    AwsAccount account = AwsAccount.of(config);
+    Optional<String> secret = findSecret(config, account);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
-    // The addresses of a cluster that is set up can differ from the user's on purpose.
-    boolean keepsAddresses = config.isUsed() && present.containsKey("VaultAddr");
+    // The addresses of a cluster that is set up can differ from the user's on purpose. Only
+    // its stored login shows that both mean the same cluster.
+    boolean keepsAddresses =
+        config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
     wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
     wanted.putAll(request.parameters());
     boolean hasTopic = !present.getOrDefault("AlarmTopicArn", "").isEmpty();
@@ -59,8 +63,6 @@ public record Setup(VaultSession admin, VaultSettings vault) {
 
     SnapshotRole role = new SnapshotRole(admin, request.role());
     Set<Part> missing = role.findMissing();
-    AwsAccount account = AwsAccount.of(config);
-    Optional<String> secret = findSecret(config, account);
     if (secret.isEmpty()) {
       missing.add(Part.SECRET);
       LoginSecret.cas(vault);
