@@ -3,7 +3,6 @@ package vaultsnapshot.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -11,12 +10,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.Standbys;
-import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.recover.PauseCheck;
 import vaultsnapshot.recovery.recover.PausePlan;
 import vaultsnapshot.recovery.recover.PauseResult;
 import vaultsnapshot.recovery.recover.PausedRestore;
-import vaultsnapshot.recovery.recover.RestoredMount;
 import vaultsnapshot.recovery.restore.Effect;
 
 /**
@@ -83,28 +80,27 @@ final class PauseStep {
   private boolean check(VaultSession before, PausePlan plan, PauseResult result)
       throws IOException, InterruptedException {
     context.print("The data is back. Checking that it works.");
-    VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
+    PauseCheck check = PauseCheck.after(before, plan);
     boolean lostWrites = result.lostWrites() > 0 || !result.lostRequests().isEmpty();
-    List<String> problems = new ArrayList<>();
-    List<String> working = new ArrayList<>();
-    for (Mount mount : plan.mounts()) {
-      List<String> own = RestoredMount.activate(cluster.data(plan.namespace()), mount);
-      problems.addAll(own);
-      working.add(mount.path());
-      String name = PauseTexts.name(plan, mount);
-      context.print(
-          !own.isEmpty()
-              ? "%s is back, but doesn't work yet.".formatted(name)
-              : "Recovered %s%s.".formatted(name, lostWrites ? ", but other writes are lost" : ""));
-    }
-    problems.stream().map(Printable::line).forEach(context::note);
-    List<Standbys.Problem> nodes =
-        new Standbys(cluster, plan.target(), Polling.REAL_TIME).check(plan.namespace(), working);
-    nodes.forEach(node -> context.note(PauseTexts.standby(plan.target(), node)));
+    check
+        .problems()
+        .forEach((path, problems) ->
+            context.print(
+                problems.isEmpty()
+                    ? "Recovered %s%s."
+                        .formatted(
+                            Printable.line(path), lostWrites ? ", but other writes are lost" : "")
+                    : "%s is back, but doesn't work yet.".formatted(Printable.line(path))));
+    check.problems().values().stream()
+        .flatMap(List::stream)
+        .map(Printable::line)
+        .forEach(context::note);
+    check.standbys().forEach(node -> context.note(PauseTexts.standby(plan.target(), node)));
+    PauseTexts.restarts(plan).ifPresent(context::note);
     plan.sealable().forEach(namespace -> context.note(PauseTexts.sealable(namespace)));
     if (lostWrites) {
       context.print(PauseTexts.lostWrites(result));
     }
-    return problems.isEmpty() && nodes.stream().noneMatch(Standbys.Problem::answers);
+    return check.isGood();
   }
 }

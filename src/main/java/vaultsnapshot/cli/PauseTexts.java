@@ -3,13 +3,14 @@ package vaultsnapshot.cli;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.recover.MergedItem;
 import vaultsnapshot.recovery.recover.PausePlan;
 import vaultsnapshot.recovery.recover.PauseResult;
 import vaultsnapshot.recovery.restore.Stage;
@@ -25,18 +26,27 @@ final class PauseTexts {
    */
   static String plan(PausePlan plan, Instant takenAt, boolean isAuthentic) {
     List<String> lines = new ArrayList<>();
-    lines.add("These come back as a whole, as they were at %s:".formatted(takenAt));
-    plan.mounts()
-        .forEach(mount ->
-            lines.add(Printable.line("  %s (%s)".formatted(name(plan, mount), mount.type()))));
-    lines.add(
-        "Use the last snapshot before they were disabled. Users, SecretIDs and certificates that were deleted or revoked after it work again. Leases, tokens and rate limits that Vault deleted with them don't come back. All other data stays.");
-    if (plan.mounts().stream().anyMatch(mount -> mount.type().equals("database"))) {
+    if (!plan.mounts().isEmpty()) {
+      lines.add("These come back as a whole, as they were at %s:".formatted(takenAt));
+      plan.mounts()
+          .forEach(lost ->
+              lines.add(
+                  Printable.line("  %s (%s)".formatted(lost.fullPath(), lost.mount().type()))));
+      lines.add(
+          "Use the last snapshot before they were disabled. Users, SecretIDs and certificates that were deleted or revoked after it work again. Leases, tokens and rate limits that Vault deleted with them don't come back.");
+    }
+    if (plan.mounts().stream().anyMatch(lost -> lost.mount().type().equals("database"))) {
       lines.add(
           "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles show their old passwords until you rotate them.");
     }
+    if (!plan.items().isEmpty()) {
+      lines.add(
+          "Vault's API can't write %s exactly, so that needs a restore."
+              .formatted(
+                  RecoverTexts.subject(plan.items().stream().map(MergedItem::path).toList())));
+    }
     lines.add(
-        "The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data.");
+        "All other data stays. The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data.");
     lines.add(
         "The active node loads everything again, as in a restart."
             + (plan.auditDevices().isEmpty()
@@ -52,13 +62,21 @@ final class PauseTexts {
           "Warning: The snapshot's seal key is no longer available, so the command couldn't check that nobody changed the file.");
     }
     plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
+    restarts(plan).ifPresent(lines::add);
     plan.sealable().forEach(namespace -> lines.add(sealable(namespace)));
     return String.join("\n", lines);
   }
 
-  /** Several namespaces can have the same path. */
-  static String name(PausePlan plan, Mount mount) {
-    return Printable.line((plan.namespace() + "/" + mount.path()).replaceFirst("^/", ""));
+  /** Names the nodes that go on using the settings from before the restore. */
+  static Optional<String> restarts(PausePlan plan) {
+    return Optional.of(plan.cachedItems())
+        .filter(items -> !items.isEmpty())
+        .map(items ->
+            Printable.line(
+                "The standbys use the recovered %s only after you restart and unseal them, one at a time: %s"
+                    .formatted(
+                        String.join(", ", items),
+                        String.join(", ", plan.target().standbys().keySet()))));
   }
 
   /** Says what to do on a node. */

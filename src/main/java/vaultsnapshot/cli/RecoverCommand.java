@@ -1,6 +1,8 @@
 package vaultsnapshot.cli;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -23,7 +25,7 @@ import vaultsnapshot.recovery.recover.Selection;
     name = "recover",
     mixinStandardHelpOptions = true,
     abbreviateSynopsis = true,
-    header = "Bring secrets, keys, policies or engines back from a snapshot.",
+    header = "Bring secrets, roles, users or engines back from a snapshot.",
     description =
         "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys. --whole needs today's keys. See docs/recover.md.")
 final class RecoverCommand implements Callable<Integer> {
@@ -33,14 +35,20 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "PATH",
-      arity = "1..*",
-      converter = SecretPath.class,
-      description = {
-        "secret/app/db          a secret, key or policy",
-        "secret/app/            a folder",
-        "pki/, auth/userpass/   an engine or login method"
-      })
+      arity = "0..*",
+      description = "An item, a folder or an engine, as 'diff' prints it.")
   private List<String> paths = List.of();
+
+  @Option(
+      names = "--paths",
+      paramLabel = "FILE",
+      description = "Take the paths from a file with lines of 'diff'.")
+  private Optional<Path> pathFile = Optional.empty();
+
+  @Option(
+      names = "--old-credentials",
+      description = "Also bring back the passwords and keys of PATH.")
+  private boolean oldCredentials;
 
   @Option(
       names = "--exclude",
@@ -83,18 +91,39 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (version.isPresent() && (paths.size() > 1 || paths.getFirst().endsWith("/"))) {
+    List<String> typed = SecretPath.readAll(paths);
+    List<String> all = new ArrayList<>(typed);
+    if (pathFile.isPresent()) {
+      PathList.read(pathFile.get()).stream()
+          .filter(path -> !SecretPath.strip(path).isEmpty())
+          .map(new SecretPath()::convert)
+          .forEach(all::add);
+    }
+    if (all.isEmpty()) {
+      throw new InvalidInputException(
+          "Arguments",
+          "nothing to recover. Type a PATH, such as secret/app/db, or add --paths FILE");
+    }
+    if (version.isPresent() && (all.size() > 1 || all.getFirst().endsWith("/"))) {
       throw new InvalidInputException(
           "--secret-version", "needs the path of one secret, but this is a folder");
     }
-    if (target.isPresent() && paths.size() > 1) {
+    if (target.isPresent() && all.size() > 1) {
       throw new InvalidInputException("--to", "needs a single PATH");
     }
-    List<Selection> selections = paths.stream().map(path -> Selection.of(path, target)).toList();
+    if (oldCredentials && (paths.isEmpty() || !overwrite)) {
+      throw new InvalidInputException(
+          "--old-credentials",
+          "needs --overwrite and a typed PATH. It doesn't apply to the file of --paths");
+    }
+    List<Selection> selections =
+        all.stream().distinct().map(path -> Selection.of(path, target)).toList();
+    List<Selection> withCredentials =
+        typed.stream().filter(_ -> oldCredentials).map(path -> Selection.of(path, target)).toList();
     List<Selection> exclusions =
         excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList();
     if (!exclusions.stream()
-        .allMatch(part -> selections.stream().anyMatch(all -> all.contains(part)))) {
+        .allMatch(part -> selections.stream().anyMatch(each -> each.contains(part)))) {
       throw new InvalidInputException(
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }
@@ -109,6 +138,7 @@ final class RecoverCommand implements Callable<Integer> {
               exclusions,
               version,
               overwrite,
+              withCredentials,
               whole);
       request.checkToken();
       RecoverDialog dialog = new RecoverDialog(context, input, vault, unsealer, pause, dryRun);

@@ -10,11 +10,9 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.recover.PausePlan;
@@ -42,35 +40,18 @@ record RecoverDialog(
   Outcome recover(
       RecoveryRequest request, TemporarySnapshot file, SealedSnapshot sealed, OpenSnapshot opened)
       throws IOException, InterruptedException {
-    RecoveryPlan plan =
-        request.plan(
-            opened.namespace(context.namespace()), file.count("Comparing", Optional.empty()));
-    file.endCount();
-    if (plan.wholeMounts().isEmpty()) {
+    try (PresentClusterReader cluster = new PresentClusterReader(this)) {
+      RecoveryPlan plan = request.plan(opened, cluster, file.count("Comparing", Optional.empty()));
+      file.endCount();
+      Optional<PausePlan> pausePlan =
+          plan.needsPause()
+              ? Optional.of(PausePlan.of(cluster.run(), opened, plan.wholeMounts(), plan.merged()))
+              : Optional.empty();
+      cluster.deleteData();
       showItems(plan, sealed.takenAt());
-      return askAndWrite(request, plan, file, Optional.empty());
-    }
-    try (PausePlan pausePlan = planPause(plan, opened)) {
-      showItems(plan, sealed.takenAt());
-      context.print(PauseTexts.plan(pausePlan, sealed.takenAt(), opened.isAuthentic()));
-      return askAndWrite(request, plan, file, Optional.of(pausePlan));
-    }
-  }
-
-  private PausePlan planPause(RecoveryPlan plan, OpenSnapshot older)
-      throws IOException, InterruptedException {
-    VaultSession cluster = logIn();
-    TargetCluster target = TargetCluster.read(cluster);
-
-    try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
-      Task<OpenSnapshot> fresh = () -> PresentData.open(context, cluster, file, unsealer);
-      return PausePlan.of(
-          cluster,
-          target,
-          older,
-          context.namespace(),
-          plan.wholeMounts(),
-          plan.writes().isEmpty() ? fresh : () -> input.withKeysFirst(fresh));
+      pausePlan.ifPresent(
+          paused -> context.print(PauseTexts.plan(paused, sealed.takenAt(), opened.isAuthentic())));
+      return askAndWrite(request, plan, file, pausePlan);
     }
   }
 
@@ -81,7 +62,7 @@ record RecoverDialog(
     }
   }
 
-  private VaultSession logIn() throws IOException, InterruptedException {
+  VaultSession logIn() throws IOException, InterruptedException {
     return ClusterLogin.logIn(context, vault.until(Deadlines.transfer()));
   }
 
@@ -90,9 +71,7 @@ record RecoverDialog(
       context.print("Compared with the snapshot of %s:".formatted(takenAt));
       context.print(RecoverTexts.plan(plan));
     }
-    if (!plan.refusals().isEmpty()
-        && (!plan.writes().isEmpty() || !plan.wholeMounts().isEmpty())
-        && !dryRun) {
+    if (!plan.refusals().isEmpty() && (!plan.writes().isEmpty() || plan.needsPause()) && !dryRun) {
       context.print(RecoverTexts.failures(plan.refusals()));
     }
   }
@@ -114,14 +93,23 @@ record RecoverDialog(
     if (!dryRun && pausePlan.isPresent()) {
       pause.confirm(pausePlan.get());
     }
-    boolean complete = writes ? write(request, plan, file) : plan.refusals().isEmpty();
-    if (!writes && !complete) {
-      context.note(RecoverTexts.failures(plan.refusals()));
+    // The pause comes first, because aliases need their login methods, and the pause needs the
+    // rate limits as they were in the plan.
+    boolean paused = !dryRun && pausePlan.isPresent();
+    boolean complete = !paused || pause.run(logIn(), pausePlan.orElseThrow());
+    if (writes) {
+      complete &= write(request, plan, file);
+    } else {
+      Optional.of(RecoverTexts.remaining(plan))
+          .filter(text -> paused && !text.isEmpty())
+          .ifPresent(context::print);
+      if (!plan.refusals().isEmpty()) {
+        context.note(RecoverTexts.failures(plan.refusals()));
+        complete = false;
+      }
     }
     if (dryRun) {
       context.print(RestoreTexts.DRY_RUN);
-    } else if (pausePlan.isPresent()) {
-      complete &= pause.run(logIn(), pausePlan.get());
     }
     return new Outcome(plan.absent(), complete, false);
   }

@@ -3,16 +3,18 @@ package vaultsnapshot.cli;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.recover.Difference;
+import vaultsnapshot.recovery.recover.MergedItem;
 import vaultsnapshot.recovery.recover.MissingEngine;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
@@ -27,7 +29,7 @@ final class RecoverTexts {
     for (MissingEngine engine : plan.missingEngines()) {
       text.append(
           "Vault has no secrets engine at %s, or your token may not use it. It will be enabled again, as with:\n  %s\n"
-              .formatted(Printable.line(engine.path()), engine.command()));
+              .formatted(Printable.line(engine.shownPath()), engine.command()));
     }
     text.append(leftOut(plan))
         .append(list("Missing in Vault", plan.items(Action.ADD)))
@@ -36,19 +38,31 @@ final class RecoverTexts {
         .append(lost(plan.lostFields()))
         .append("The same: ")
         .append(plan.same());
-    if (plan.writes().isEmpty() && plan.wholeMounts().isEmpty()) {
+    if (plan.writes().isEmpty() && !plan.needsPause()) {
       text.append("\nNothing was changed.");
-      if (plan.items(Action.KEEP).isEmpty() && plan.refusals().isEmpty()) {
+      if (plan.items(Action.KEEP).isEmpty()
+          && plan.refusals().isEmpty()
+          && plan.lostFields().isEmpty()) {
         text.append(" For older values, choose an earlier snapshot with --snapshot.");
       }
     }
     return text.toString();
   }
 
-  /** Returns what the plan writes, for the question. */
+  /** Returns all single items that the plan writes, for the question. */
   static String subject(RecoveryPlan plan) {
-    Set<String> paths = plan.writes().keySet();
+    return subject(
+        Stream.concat(plan.writes().keySet().stream(), plan.merged().stream().map(MergedItem::path))
+            .toList());
+  }
+
+  static String subject(Collection<String> paths) {
     return paths.size() == 1 ? Printable.line(paths.iterator().next()) : paths.size() + " entries";
+  }
+
+  /** Repeats what still differs, after a recovery that wrote nothing through the API. */
+  static String remaining(RecoveryPlan plan) {
+    return (unchanged(plan, Map.of()) + lost(plan.lostFields())).strip();
   }
 
   /** The last lines repeat what still differs. */
@@ -113,7 +127,7 @@ final class RecoverTexts {
   private static String count(RecoveryPlan plan, RecoveryResult result) {
     int planned = plan.writes().size();
     return result.recovered() == planned
-        ? subject(plan)
+        ? subject(plan.writes().keySet())
         : "%d of %d entries".formatted(result.recovered(), planned);
   }
 
@@ -124,7 +138,7 @@ final class RecoverTexts {
 
   private static String lost(Map<String, List<String>> fields) {
     StringBuilder text =
-        new StringBuilder(fields.isEmpty() ? "" : "These settings can't come back:\n");
+        new StringBuilder(fields.isEmpty() ? "" : "These parts don't come back:\n");
     fields.forEach((path, names) ->
         text.append("  ")
             .append(Printable.line(path + ": " + String.join(", ", names)))

@@ -1,7 +1,9 @@
 package vaultsnapshot.cli;
 
+import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
  * Reads a secret's path in each form that {@code vault kv get} accepts. A slash at its end stays,
@@ -12,6 +14,15 @@ final class SecretPath implements ITypeConverter<String> {
   /** Removes blanks and slashes at both ends, and repeated slashes. */
   static String strip(String path) {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
+  }
+
+  /** Reads the paths of an optional parameter, where picocli would hide a converter's message. */
+  static List<String> readAll(List<String> typed) throws InvalidInputException {
+    try {
+      return typed.stream().map(new SecretPath()::convert).toList();
+    } catch (TypeConversionException empty) {
+      throw new InvalidInputException("PATH", "is empty. " + empty.getMessage());
+    }
   }
 
   @Override

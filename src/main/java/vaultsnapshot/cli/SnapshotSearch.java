@@ -58,7 +58,7 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
             && context.namespace().isEmpty()
             && !opened.namespaces().isEmpty()) {
           context.note(
-              "For a path in a namespace, set VAULT_NAMESPACE, and omit the namespace from the path.");
+              "For a path in a namespace, begin it with the namespace, or set VAULT_NAMESPACE.");
         }
       }
     }

@@ -182,7 +182,7 @@ final class EverythingArrivesIT {
         .isEqualTo(from != to);
     assertNamed(
         differences,
-        done.err() + done.out().replaceFirst("(?s).*?(?=These settings can't|$)", ""),
+        done.err() + done.out().replaceFirst("(?s).*?(?=These parts don't|$)", ""),
         from == to ? "" : ONLY_IN.get(from));
     assertThat(done.exitCode())
         .as(done.err())

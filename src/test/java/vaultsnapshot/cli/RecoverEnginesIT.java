@@ -530,9 +530,9 @@ final class RecoverEnginesIT {
 
     TestCommandLine cli = new TestCommandLine(variables());
     recover(cli, "ssh/roles/a", file, "yes");
-    assertThat(cli.err()).contains("ssh/ is a secrets engine of the type ssh");
+    assertThat(cli.err()).contains("ssh/roles/a isn't in this snapshot");
     recover(cli, "auth/token/roles/a", file, "yes");
-    assertThat(cli.err()).contains("auth/token/ is a login method of the type token");
+    assertThat(cli.err()).contains("auth/token/roles/a isn't in this snapshot");
     assertThat(api.get("sys/mounts").data().has("ssh/")).as("enabled again").isFalse();
     recover(cli, "target/app", file, "yes", "--to", "target/data/other");
     assertThat(cli.err()).contains("a part of the API's path. Type target/other.");

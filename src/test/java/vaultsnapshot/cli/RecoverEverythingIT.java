@@ -128,7 +128,9 @@ final class RecoverEverythingIT {
 
     CommandLineProcess.Result result = recover(cluster, namespace, keys, "--whole database/");
 
-    assertThat(result.err()).contains("vault write database/config/postgresql password=-");
+    assertThat(result.err())
+        .containsPattern(
+            "vault write (-namespace=team/child )?database/config/postgresql password=-");
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     admin.post(namespace + "database/config/postgresql", json("{'password': 'changed'}"));
     admin.get(namespace + "database/creds/app");

@@ -353,7 +353,9 @@ final class RecoverWholeIT {
       client.assertNothingIsLost(api);
     }
     assertThat(annCanLogIn()).isTrue();
-    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+    assertThat(recover()).as(cli::err).isZero();
+    assertThat(cli.out()).contains("The same: 1", "Nothing was changed.");
+    assertThat(recover("--whole")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
   }
 

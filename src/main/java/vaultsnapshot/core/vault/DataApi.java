@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -39,6 +40,17 @@ public record DataApi(
 
   DataApi(RequestSender sender, URI node, VaultToken token, String namespace) {
     this(sender, node, token, namespace, TIMEOUT);
+  }
+
+  /** Returns the same calls in another namespace. */
+  public DataApi in(String other) {
+    return new DataApi(sender, node, token, other, timeout);
+  }
+
+  /** Returns the last arguments of a {@code vault} command for this path, with the namespace. */
+  public String arguments(String path) {
+    return (namespace.isEmpty() ? "" : "-namespace=" + Printable.shellWord(namespace) + " ")
+        + Printable.shellWord(path);
   }
 
   /** Returns the same calls with another time limit for each. */

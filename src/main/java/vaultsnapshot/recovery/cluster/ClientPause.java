@@ -97,6 +97,11 @@ public record ClientPause(String by, String since, Optional<RateLimits> own, Lis
             new ClientPause("an older version", "an unknown time", Optional.empty(), lowered));
   }
 
+  /** Returns whether these settings of {@code sys/quotas/config} belong to a pause. */
+  public static boolean isIn(JsonObject config) {
+    return Json.texts(config, EXEMPT_PATHS).contains(MARK);
+  }
+
   /** Fails if the cluster has a pause. Without a permission to see it, later requests fail. */
   public static void requireNone(DataApi api) throws IOException, InterruptedException {
     Optional<ClientPause> pause;

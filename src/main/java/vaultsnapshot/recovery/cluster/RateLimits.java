@@ -56,7 +56,7 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
   /**
    * Writes a limit. Some versions of Vault show a mount's limit as inheritable, and refuse that.
    */
-  static void write(DataApi api, String path, JsonObject limit)
+  public static void write(DataApi api, String path, JsonObject limit)
       throws IOException, InterruptedException {
     if (Task.unlessRefused(() -> api.write(path, limit)).isEmpty()) {
       JsonObject shorter = limit.deepCopy();

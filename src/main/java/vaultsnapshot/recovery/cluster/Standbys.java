@@ -11,6 +11,7 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.contents.rewrite.LostMount;
 
 /**
  * Checks the nodes that aren't active. Those of OpenBao answer reads themselves, and keep their
@@ -32,20 +33,18 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
 
   /** Returns the nodes that can't be asked. */
   public List<Problem> findSilent() throws IOException, InterruptedException {
-    return check("", List.of());
+    return check(List.of());
   }
 
   /** Returns the nodes that can't be asked, are still paused, or lack one of these mounts. */
-  public List<Problem> check(String namespace, List<String> mounts)
-      throws IOException, InterruptedException {
+  public List<Problem> check(List<LostMount> mounts) throws IOException, InterruptedException {
     List<Problem> problems = new ArrayList<>();
     for (Map.Entry<String, URI> standby : target.standbys().entrySet()) {
       URI address = standby.getValue();
       // Several nodes have one address if that is a load balancer's, or if it was guessed.
       boolean ownAddress = Collections.frequency(target.addresses(), address) == 1;
       String name = standby.getKey() + (ownAddress ? " (" + address + ")" : "");
-      DataApi api =
-          cluster.at(cluster.node().withAddress(address)).data(namespace).within(ANSWER_LIMIT);
+      DataApi api = cluster.at(cluster.node().withAddress(address)).data("").within(ANSWER_LIMIT);
       if (!ownAddress || !isUnsealed(address)) {
         problems.add(new Problem(name, false));
       } else if (!polling.until(CATCHING_UP, () -> serves(api, mounts))) {
@@ -64,12 +63,14 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
     }
   }
 
-  private static boolean serves(DataApi api, List<String> mounts)
+  private static boolean serves(DataApi api, List<LostMount> mounts)
       throws VaultException, InterruptedException {
-    for (String mount : mounts) {
+    for (LostMount lost : mounts) {
       // One request from each address passes a pause.
       for (int i = 0; i < 2; i++) {
-        if (api.read("sys/internal/ui/mounts/" + mount).isEmpty()) {
+        if (api.in(lost.namespace())
+            .read("sys/internal/ui/mounts/" + lost.mount().path())
+            .isEmpty()) {
           return false;
         }
       }

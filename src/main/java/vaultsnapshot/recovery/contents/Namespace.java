@@ -88,6 +88,10 @@ public final class Namespace {
     return ServerVersion.isOpenBao(snapshot.entries().keySet());
   }
 
+  public OpenSnapshot snapshot() {
+    return snapshot;
+  }
+
   /** Returns the KV secrets. */
   public KvSecrets kvSecrets() {
     return new KvSecrets(this);

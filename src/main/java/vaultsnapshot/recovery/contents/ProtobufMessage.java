@@ -68,6 +68,15 @@ public final class ProtobufMessage {
     }
   }
 
+  /** Returns a repeated text. */
+  public List<String> texts(int field) {
+    return fields.stream()
+        .filter(text -> text.tag() == (field << 3 | 2))
+        .map(text ->
+            new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8))
+        .toList();
+  }
+
   /** Returns the numbers of those fields of the message that match. */
   public List<Integer> fieldNumbers(IntPredicate wanted) {
     List<Integer> numbers = new ArrayList<>(0);

@@ -42,7 +42,7 @@ public record FieldChange(
    *
    * @param describe gets a field's name and a member of its list, and returns what to show
    */
-  static List<FieldChange> between(
+  public static List<FieldChange> between(
       RecordType type, JsonObject before, JsonObject after, BinaryOperator<String> describe) {
     Set<String> fields = new LinkedHashSet<>(before.keySet());
     fields.addAll(after.keySet());

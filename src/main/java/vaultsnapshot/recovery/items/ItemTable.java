@@ -142,7 +142,7 @@ public final class ItemTable {
                       .showsDurations("auto_rotate_period")
                       .withCredentials("keys latest_version min_available_version")
                       .withCredentials("archive_version archive_min_version")
-                      .ignores("archive_version archive_min_version backup_info"),
+                      .ignores("archive_version archive_min_version backup_info restore_info"),
                   row(Form.COMPANION, "archive/(.+)", "keys/$1"),
                   row(Form.ENGINE_KEY, "import/.*", "$0"),
                   row(Form.SETTINGS, "config/keys", "$0").shows("disable_upsert"))),
@@ -279,6 +279,11 @@ public final class ItemTable {
       }
     }
     return UNFINISHED_WORK.names().matcher(name).matches() ? UNFINISHED_WORK : UNKNOWN;
+  }
+
+  /** Returns whether the table has rows for this type of engine. Other engines count as plugins. */
+  static boolean knows(String engine) {
+    return ROWS.containsKey(engine);
   }
 
   /** Returns the name by which people know a stored field. */

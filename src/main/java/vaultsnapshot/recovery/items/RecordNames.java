@@ -76,6 +76,33 @@ public final class RecordNames {
         name);
   }
 
+  /**
+   * Returns whether the record may be put into another snapshot of its cluster. Vault accepts any
+   * record, also an old keyring or salt, and then can't read its newer data.
+   */
+  public boolean canGoBack(RecordName record) {
+    Engine engine = byFolder.get(record.folder());
+    return engine != null
+        && switch (record.type().form()) {
+          case JSON,
+              NAMED_JSON,
+              SETTINGS,
+              OPAQUE,
+              NAMED_OPAQUE,
+              COMPANION,
+              APP_ROLE,
+              ROLE_ID,
+              SECRET_ID,
+              SECRET_ID_ACCESSOR ->
+              true;
+          case UNKNOWN ->
+              !engine.isBuiltIn()
+                  && !ItemTable.knows(engine.type())
+                  && !record.name().matches("(?s)(.*/)?salt");
+          default -> false;
+        };
+  }
+
   /** Returns whether a user has enabled the engine with this folder. */
   public boolean hasUserEngine(String folder) {
     Engine engine = byFolder.get(folder);

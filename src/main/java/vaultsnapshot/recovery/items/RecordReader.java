@@ -53,7 +53,8 @@ public final class RecordReader {
       }
       case KV_SETTINGS -> List.of(kvSettings());
       case KV_METADATA -> List.of(kvSecret(takenAt));
-      case IDENTITIES -> IdentityRecords.read(source, content);
+      case IDENTITIES ->
+          Identity.read(content).stream().map(identity -> identity.toPart(source)).toList();
       case MOUNTS -> mounts();
       case AUDIT_DEVICES -> entries().stream().map(entry -> below(ownName(entry), entry)).toList();
       case NAMESPACE -> {

@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.contents.StoredJson;
 import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
@@ -247,7 +246,7 @@ final class CertificateAuthorities implements Items {
                     && !other.getKey().equals(issuer.certificate()))) {
       return Difference.because(
           "Vault has another CA with this name. Rename that one first: vault patch %s issuer_name=NEW_NAME"
-              .formatted(Printable.shellWord(live.path() + "issuer/" + issuer.name().get())));
+              .formatted(api.arguments(live.path() + "issuer/" + issuer.name().get())));
     }
     JsonObject present = liveIssuers.get(issuer.certificate());
     if (present == null || (key.isPresent() && text(present, "key_id").isEmpty())) {

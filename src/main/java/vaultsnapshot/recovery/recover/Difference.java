@@ -18,6 +18,13 @@ public record Difference(State state, int present, List<String> remarks, List<St
     this(state, present, remarks, List.of());
   }
 
+  /** Returns the same difference for a value of which Vault keeps no old version. */
+  Difference needsOverwrite(JsonObject live) {
+    return state == State.DIFFERENT
+        ? new Difference(State.LOSES_VALUE, live.hashCode(), remarks, lost)
+        : this;
+  }
+
   Difference losing(List<String> fields) {
     return new Difference(
         state, present, remarks, Stream.concat(lost.stream(), fields.stream()).distinct().toList());
@@ -48,6 +55,12 @@ public record Difference(State state, int present, List<String> remarks, List<St
 
   static final Difference MISSING = new Difference(State.MISSING, 0, List.of());
   static final Difference SAME = new Difference(State.SAME, 0, List.of());
+
+  /** Names credentials that differ from the old ones, and stay. */
+  static String keptCredentials(String names) {
+    return "its old %s (for that, type this path with --overwrite --old-credentials)"
+        .formatted(names);
+  }
 
   static Difference because(String reason) {
     return new Difference(State.FINAL, 0, List.of(reason));

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Step;
@@ -57,6 +58,19 @@ record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> others)
     List<String> lost = StoredFields.otherThan(KNOWN, engine.description());
     return new Item(
         engine.path(), this::compare, this::write, () -> Difference.MISSING.losing(lost));
+  }
+
+  /** Returns one of {@link #others} as an item of its own. */
+  Optional<Item> item(String path) {
+    return Optional.ofNullable(others.get(path.substring(engine.path().length())))
+        .map(wanted ->
+            new Item(
+                path,
+                target ->
+                    api.read(target)
+                        .map(live -> Difference.ofSettings(wanted, live).needsOverwrite(live))
+                        .orElse(Difference.MISSING),
+                target -> api.write(target, wanted)));
   }
 
   private Difference compare(String target) throws IOException, InterruptedException {

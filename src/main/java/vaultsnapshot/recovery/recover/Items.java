@@ -24,7 +24,7 @@ interface Items {
     Items read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
   }
 
-  /** Decides how the API writes an engine's data back. Other types only come back as a whole. */
+  /** Decides how the API writes an engine's data back. Other items come back as their records. */
   static @Nullable Reader readerFor(RecoveryRequest request, Namespace snapshot, Mount engine) {
     DataApi api = request.api();
     Task<Products> products = () -> new Products(snapshot.isOfOpenBao(), api.isOpenBao());
@@ -44,8 +44,17 @@ interface Items {
                   snapshot.entries(engine, CertificateAuthorities.ENTRIES),
                   engine.path(),
                   live);
+      case "identity", "ns_identity" ->
+          (selection, _) -> Identities.of(request, snapshot, engine, selection);
       case "system", "ns_system" ->
-          (_, _) -> new Policies(api, products.run(), snapshot.policies());
+          (selection, _) -> {
+            if (selection.path().matches("(?s)sys/(quotas|policies/password)(/.*)?")) {
+              return SystemSettings.of(api, snapshot, engine);
+            }
+            return selection.path().matches("(?s)sys/(mounts|auth)/.*")
+                ? new MountSettings(api, snapshot.mounts())
+                : new Policies(api, products.run(), snapshot.policies());
+          };
       default -> null;
     };
   }
@@ -56,6 +65,11 @@ interface Items {
   /** Returns whether an item can need earlier ones, so that they are written one at a time. */
   default boolean areOrdered() {
     return false;
+  }
+
+  /** Returns when to write them. Those with a lower number come first. */
+  default int rank() {
+    return 0;
   }
 
   /** Returns the engine's own settings, by the API's paths below the engine. */

@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.contents.Mount;
  * @param engineSettings the settings of the snapshot's engine
  * @param engine the live engine that gets them
  * @param engineConfig the settings that the live engine has when it gets them
+ * @param overwrite whether to write a version that a {@code vault} command could bring back too
  * @param deleted is filled when a folder is read
  */
 record KvItems(
@@ -33,6 +34,7 @@ record KvItems(
     JsonObject engineSettings,
     LiveEngine engine,
     JsonObject engineConfig,
+    boolean overwrite,
     Set<String> deleted)
     implements Items {
   static KvItems of(
@@ -66,6 +68,7 @@ record KvItems(
         engineSettings,
         engine,
         config,
+        request.overwrite(),
         new TreeSet<>());
   }
 
@@ -84,7 +87,7 @@ record KvItems(
         found,
         target ->
             new LiveSecret(api, target, engine, engineConfig)
-                .compare(secret.read(), !path.endsWith("/")),
+                .compare(secret.read(), !path.endsWith("/"), !overwrite),
         target -> new LiveSecret(api, target, engine, engineConfig).write(secret.read()),
         () ->
             new Difference(

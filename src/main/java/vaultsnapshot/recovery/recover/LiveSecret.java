@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.contents.KvSecret;
@@ -55,14 +54,28 @@ final class LiveSecret {
   /**
    * Compares it with a secret of the snapshot.
    *
-   * @param named whether the user named this secret, so that a {@code vault} command may be better
+   * @param named whether the user named this secret
+   * @param advises whether to name a {@code vault} command instead, if that does the same
    */
-  Difference compare(KvSecret wanted, boolean named) throws IOException, InterruptedException {
+  Difference compare(KvSecret wanted, boolean named, boolean advises)
+      throws IOException, InterruptedException {
     Set<String> shown = metadata.orElse(NEW_METADATA).keySet();
-    return compareValue(wanted, named).losing(StoredFields.otherThan(shown, wanted.settings()));
+    // Versions have the same numbers only in the same secret.
+    List<Long> destroyed =
+        named && versionOf(wanted).isPresent()
+            ? versions.destroyedBefore(versionOf(wanted).get())
+            : List.of();
+    return compareValue(wanted, named, advises)
+        .losing(StoredFields.otherThan(shown, wanted.settings()))
+        .losing(
+            destroyed.isEmpty()
+                ? List.of()
+                : List.of(
+                    "its destroyed versions %s (to copy one, add --secret-version and --to)"
+                        .formatted(destroyed)));
   }
 
-  private Difference compareValue(KvSecret wanted, boolean named)
+  private Difference compareValue(KvSecret wanted, boolean named, boolean advises)
       throws IOException, InterruptedException {
     Optional<JsonElement> value = readValue(wanted);
     List<String> changes =
@@ -78,7 +91,9 @@ final class LiveSecret {
     }
     // These commands leave the settings as they are.
     Optional<String> advice =
-        named && changes.isEmpty() ? versionOf(wanted).flatMap(this::adviceFor) : Optional.empty();
+        named && advises && changes.isEmpty()
+            ? versionOf(wanted).flatMap(this::adviceFor)
+            : Optional.empty();
     if (advice.isPresent()) {
       return Difference.because(advice.get());
     }
@@ -264,6 +279,6 @@ final class LiveSecret {
   }
 
   private String quotedPath() {
-    return Printable.shellWord(path);
+    return api.arguments(path);
   }
 }

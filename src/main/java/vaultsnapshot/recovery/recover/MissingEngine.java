@@ -18,13 +18,17 @@ import vaultsnapshot.recovery.contents.Mount;
  * A secrets engine of a snapshot that the live cluster no longer has.
  *
  * @param path where to enable it again, with a slash at its end
+ * @param shownPath the same with the namespace that the user has typed before it
  */
-public record MissingEngine(DataApi api, Mount engine, String path) {
+public record MissingEngine(DataApi api, Mount engine, String path, String shownPath) {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
   /** Returns the command that enables it. */
   public String command() {
     List<String> options = new ArrayList<>();
+    if (!path.equals(shownPath)) {
+      options.add("-namespace=" + Printable.shellWord(api.namespace()));
+    }
     options.add("-path=" + Printable.shellWord(path.replaceFirst("/$", "")));
     version().ifPresent(number -> options.add("-version=" + number));
     Json.wholeNumber(engine.settings(), "max_lease_ttl")

@@ -92,7 +92,9 @@ public final class PausedRestore {
     Instant since = time.clock().instant();
     ClientPause pause =
         ClientPause.of(
-            plan.limits(), "%s (token '%s')".formatted(options.user(), plan.tokenName()), since);
+            plan.cluster().limits(),
+            "%s (token '%s')".formatted(options.user(), plan.cluster().tokenName()),
+            since);
     Runnable tick = () -> listener.pausedFor(Duration.between(since, time.clock().instant()));
     Polling polling =
         new Polling(
@@ -120,8 +122,8 @@ public final class PausedRestore {
     // Clients needn't be paused to find a request that never ends.
     new RunningRequests(cluster, time).awaitEnd(listener::waitsFor);
     ClientPause.requireNone(cluster.data(""));
-    ClientPause.checkToken(cluster, plan.limits());
-    if (!RateLimits.read(cluster.data("")).equals(plan.limits())) {
+    ClientPause.checkToken(cluster, plan.cluster().limits());
+    if (!RateLimits.read(cluster.data("")).equals(plan.cluster().limits())) {
       throw new ExplainedException(
           "The rate limits have changed since you started. Run the command again.");
     }
@@ -167,7 +169,7 @@ public final class PausedRestore {
           cluster.within(DOWNLOAD_LIMIT).downloadTo(fresh, _ -> tick.run()).meta().index();
       SealedSnapshot sealed =
           new SealedSnapshot(() -> new ProgressInputStream(fresh.open(), _ -> tick.run()));
-      try (OpenSnapshot paused = sealed.unsealWith(plan.keys());
+      try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot());
           FileChannel file = FileChannel.open(options.backup(), StandardOpenOption.WRITE)) {
         plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
         file.force(true);

@@ -78,7 +78,7 @@ public final class Recovery {
       throws IOException, InterruptedException {
     try {
       boolean inNewEngine =
-          plan.missingEngines().stream().anyMatch(engine -> path.startsWith(engine.path()));
+          plan.missingEngines().stream().anyMatch(engine -> path.startsWith(engine.shownPath()));
       Difference now = inNewEngine ? confirmed : item.comparison().compare(path);
       // An earlier item can have put it right.
       if (!now.equals(confirmed) && now.state() != State.SAME) {

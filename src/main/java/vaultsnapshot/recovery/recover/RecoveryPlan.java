@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.rewrite.LostMount;
 
 /**
  * What {@code recover} will do with one snapshot. It contains paths and differences, but no values.
@@ -14,6 +14,7 @@ import vaultsnapshot.recovery.contents.Mount;
  * @param missingEngines the engines that are enabled again first
  * @param losses what the API can't bring back, by the path of an engine that was disabled
  * @param wholeMounts the engines and login methods that need a {@link PausePlan}
+ * @param merged the single items that need one too
  * @param absent the paths that the snapshot doesn't have, with explanations
  * @param sources reads the items again, because there can be too many for memory
  */
@@ -22,7 +23,8 @@ public record RecoveryPlan(
     int same,
     List<MissingEngine> missingEngines,
     Map<String, String> losses,
-    List<Mount> wholeMounts,
+    List<LostMount> wholeMounts,
+    List<MergedItem> merged,
     Map<Selection, String> absent,
     List<SelectedItems> sources) {
   public enum Action {
@@ -51,7 +53,13 @@ public record RecoveryPlan(
 
   /** Returns the items that are written through the API. */
   public Map<String, Difference> writes() {
-    return select(Decision::writes);
+    Map<String, Difference> writes = select(Decision::writes);
+    merged.forEach(item -> writes.remove(item.path()));
+    return writes;
+  }
+
+  public boolean needsPause() {
+    return !wholeMounts.isEmpty() || !merged.isEmpty();
   }
 
   private Map<String, Difference> select(Predicate<Decision> wanted) {
@@ -90,7 +98,7 @@ public record RecoveryPlan(
 
   /** Returns whether any item was compared. */
   public boolean hasItems() {
-    return !sources.isEmpty();
+    return same > 0 || !decisions.isEmpty();
   }
 
   /** Returns whether a folder was selected, which may have had more items earlier. */

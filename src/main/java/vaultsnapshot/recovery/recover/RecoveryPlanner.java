@@ -3,11 +3,13 @@ package vaultsnapshot.recovery.recover;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,7 +19,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
-import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.rewrite.LostMount;
 import vaultsnapshot.recovery.recover.Difference.State;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Decision;
@@ -33,7 +35,8 @@ final class RecoveryPlanner {
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new LinkedHashMap<>();
   private final Map<String, String> losses = new LinkedHashMap<>();
-  private final Set<Mount> wholeMounts = new LinkedHashSet<>();
+  private final Set<LostMount> wholeMounts = new LinkedHashSet<>();
+  private final Map<String, MergedItem> merged = new TreeMap<>();
   private final Map<Selection, String> absent = new LinkedHashMap<>();
   private final List<SelectedItems> sources = new ArrayList<>();
 
@@ -47,7 +50,7 @@ final class RecoveryPlanner {
 
   /** Enables an engine again before anything is written. */
   void addEngine(MissingEngine engine) {
-    missingEngines.put(engine.path(), engine);
+    missingEngines.put(engine.shownPath(), engine);
   }
 
   /** Notes what the API can't bring back of an engine that was disabled. */
@@ -55,7 +58,11 @@ final class RecoveryPlanner {
     losses.put(engine, lost);
   }
 
-  void addWholeMount(Mount mount) {
+  boolean hasWholeMount(LostMount mount) {
+    return wholeMounts.contains(mount);
+  }
+
+  void addWholeMount(LostMount mount) {
     wholeMounts.add(mount);
   }
 
@@ -109,13 +116,41 @@ final class RecoveryPlanner {
     items.deleted().forEach(path -> unmatched.removeIf(part -> part.targetOf(path).isPresent()));
     // After a typing error, the command would replace exactly what the user wants to keep.
     if (!unmatched.isEmpty()) {
-      throw new InvalidInputException(
-          "--exclude",
-          "%s isn't in this snapshot. Check the spelling. If it is a folder, add a slash"
-              .formatted(Printable.line(unmatched.getFirst().path())));
+      throw unmatchedExclusion(unmatched.getFirst());
     }
     new SelectedItems(selection, excluded, settings, _ -> {}).forEach(compare);
     sources.add(new SelectedItems(selection, excluded, settings, items));
+  }
+
+  static InvalidInputException unmatchedExclusion(Selection part) {
+    return new InvalidInputException(
+        "--exclude",
+        "%s isn't in this snapshot. Check the spelling. If it is a folder, add a slash"
+            .formatted(Printable.line(part.path())));
+  }
+
+  /** Notes an item that can't come back. */
+  void refuse(String path, String reason) {
+    decisions.put(path, new Decision(Action.REFUSE, Difference.because(reason)));
+  }
+
+  /** Adds an item that comes back during the pause, if it differs and may be replaced. */
+  void addMerged(MergedItem item, Difference difference, boolean named) {
+    record(item.path(), difference, named);
+    Decision decision = decisions.get(item.path());
+    if (decision != null && decision.writes()) {
+      merged.put(item.path(), item);
+    }
+  }
+
+  private void record(String path, Difference difference, boolean named) {
+    if (difference.state() == State.SAME && difference.lost().isEmpty()) {
+      same.incrementAndGet();
+    }
+    if (!difference.equals(Difference.SAME)) {
+      // A path that the user has named counts more than the folder that contains it.
+      decisions.merge(path, decide(difference, named), (first, next) -> named ? next : first);
+    }
   }
 
   private void compare(Item item, String path, boolean named)
@@ -125,15 +160,9 @@ final class RecoveryPlanner {
           missingEngines.keySet().stream().anyMatch(path::startsWith)
               ? item.whenMissing().read()
               : item.comparison().compare(path);
-      if (difference.state() == State.SAME) {
-        same.incrementAndGet();
-      }
-      if (!difference.equals(Difference.SAME)) {
-        // A path that the user has named counts more than the folder that contains it.
-        decisions.merge(path, decide(difference, named), (first, next) -> named ? next : first);
-      }
+      record(path, difference, named);
     } catch (ExplainedException failure) {
-      decisions.put(path, new Decision(Action.REFUSE, Difference.because(failure.getMessage())));
+      refuse(path, failure.getMessage());
       request.stopInOutage(failure);
     }
     progress.accept(compared.incrementAndGet());
@@ -167,8 +196,9 @@ final class RecoveryPlanner {
         List.copyOf(missingEngines.values()),
         Collections.unmodifiableMap(losses),
         List.copyOf(wholeMounts),
+        List.copyOf(merged.values()),
         Collections.unmodifiableMap(absent),
-        List.copyOf(sources));
+        sources.stream().sorted(Comparator.comparingInt(source -> source.items().rank())).toList());
   }
 
   private boolean getsNothing(String engine) {

@@ -6,12 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.contents.KvMount;
-import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
-import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
 
 /**
  * What a user wants to recover.
@@ -19,6 +16,7 @@ import vaultsnapshot.recovery.contents.Namespace;
  * @param excluded what to leave out
  * @param version a version of a single secret, instead of the newest
  * @param overwrite whether to replace values that Vault would lose
+ * @param oldCredentials the selections whose credentials go back too
  * @param whole whether engines come back as a whole also if the API could write their data
  */
 public record RecoveryRequest(
@@ -27,10 +25,19 @@ public record RecoveryRequest(
     List<Selection> excluded,
     Optional<Long> version,
     boolean overwrite,
+    List<Selection> oldCredentials,
     boolean whole) {
   /** Returns the request for other paths. */
   public RecoveryRequest with(List<Selection> others) {
-    return new RecoveryRequest(api, others, excluded, version, overwrite, whole);
+    return new RecoveryRequest(api, others, excluded, version, overwrite, oldCredentials, whole);
+  }
+
+  /** Returns the request as it is typed in a namespace below this one. */
+  RecoveryRequest in(String namespace, String prefix) {
+    List<Selection> inner =
+        selections.stream().flatMap(selection -> selection.below(prefix).stream()).toList();
+    return new RecoveryRequest(
+        api.in(namespace), inner, List.of(), version, overwrite, List.of(), whole);
   }
 
   /** Fails if the token is no longer valid. Call this before the user enters unseal keys. */
@@ -46,6 +53,7 @@ public record RecoveryRequest(
     Selection selection = selections.getFirst();
     String path = selection.path();
     if (whole
+        || overwrite
         || selections.size() > 1
         || selection.isFolder()
         || !path.equals(selection.target())) {
@@ -70,119 +78,14 @@ public record RecoveryRequest(
   /**
    * Compares the snapshot with the live cluster, and changes nothing.
    *
+   * @param cluster is only read if a path needs a pause, and then several times
    * @param compared receives the number of compared items
    */
-  public RecoveryPlan plan(Namespace snapshot, IntConsumer compared)
+  public RecoveryPlan plan(
+      OpenSnapshot snapshot, Task<PresentCluster> cluster, IntConsumer compared)
       throws IOException, InterruptedException {
     RecoveryPlanner planner = new RecoveryPlanner(this, compared);
-    for (Selection selection : selections) {
-      try {
-        compare(planner, snapshot, selection);
-      } catch (MissingFromSnapshotException missing) {
-        planner.addAbsent(selection, missing.getMessage());
-      }
-    }
+    new Ways(this, snapshot, planner, cluster).chooseAll();
     return planner.plan();
-  }
-
-  private void compare(RecoveryPlanner planner, Namespace snapshot, Selection typed)
-      throws IOException, InterruptedException {
-    Mount engine =
-        snapshot
-            .engineOf(typed.asFolder().path())
-            .orElseThrow(() ->
-                new MissingFromSnapshotException(
-                    "%s isn't in this snapshot. Its engines and login methods are: %s"
-                        .formatted(typed.path(), String.join(", ", snapshot.enginePaths()))));
-    Items.Reader reader = Items.readerFor(this, snapshot, engine);
-    if (whole || reader == null) {
-      requireWholeMount(snapshot, engine, typed);
-      planner.addWholeMount(engine);
-      return;
-    }
-    boolean isEngine = typed.asFolder().path().equals(engine.path());
-    Selection named = isEngine ? typed.asFolder() : typed;
-    LiveEngine live = liveEngine(engine, named);
-    Selection selection =
-        live.path().equals(named.target() + "/")
-            ? Selection.of(named.path(), Optional.of(live.path()))
-            : named;
-    Items items = reader.read(selection, live);
-    live.requireType(KvMount.engine(engine.description()), selection.path());
-    if (!live.exists()) {
-      planner.addEngine(new MissingEngine(api, engine, live.path()));
-    }
-    boolean isReplaced =
-        live.path().equals(engine.path()) && !live.uuid().equals(Optional.of(engine.uuid()));
-    if ((isReplaced || !live.exists()) && !items.lostWithEngine().isEmpty()) {
-      planner.addLoss(live.path(), items.lostWithEngine());
-    }
-    List<Item> settings =
-        isEngine || !live.exists()
-            ? List.of(new EngineSettings(api, engine, items.settings()).item())
-            : List.of();
-    try {
-      planner.add(selection, settings, items);
-    } catch (MissingFromSnapshotException missing) {
-      if (isEngine || selection.equals(selection.stripped())) {
-        throw missing;
-      }
-      try {
-        compare(planner, snapshot, selection.stripped());
-      } catch (ExplainedException noSingleItem) {
-        throw missing;
-      }
-    }
-  }
-
-  private void requireWholeMount(Namespace snapshot, Mount mount, Selection typed)
-      throws IOException, InterruptedException {
-    String path = mount.path();
-    String subject =
-        Printable.line(
-            "%s is a %s of the type %s"
-                .formatted(
-                    path, mount.isLogin() ? "login method" : "secrets engine", mount.type()));
-    if (!mount.hasUserData() || path.equals("auth/token/")) {
-      throw new ExplainedException(
-          subject
-              + ", which only 'restore' can replace. To look at its data, run 'vault-snapshot open'.");
-    }
-    if (!typed.asFolder().equals(new Selection(path, path))
-        || version.isPresent()
-        || excluded.stream().anyMatch(part -> part.asFolder().path().startsWith(path))) {
-      throw new ExplainedException(
-          "%s. You can only recover it as a whole. To read single items, run 'vault-snapshot open'. If it was disabled, bring it back to its old path: vault-snapshot recover --whole %s"
-              .formatted(subject, Printable.shellWord(path)));
-    }
-    // Backups go on after the mistake, so an older snapshot has the data.
-    if (mount.isHalfRemoved()
-        || (LiveEngine.find(api, path).isPresent() && snapshot.isEmpty(mount))) {
-      throw new MissingFromSnapshotException(
-          "%s is %s in this snapshot."
-              .formatted(
-                  Printable.line(path), mount.isHalfRemoved() ? "already half removed" : "empty"));
-    }
-  }
-
-  /** Returns the engine that gets the data. It may have to be enabled again. */
-  private LiveEngine liveEngine(Mount engine, Selection selection)
-      throws IOException, InterruptedException {
-    if (!engine.hasUserData()) {
-      return LiveEngine.builtIn(engine);
-    }
-    Optional<LiveEngine> live = LiveEngine.find(api, selection.target());
-    if (live.isPresent()) {
-      return live.get();
-    }
-    if (selection.target().equals(selection.path())) {
-      return LiveEngine.missing(engine, engine.path());
-    }
-    if (selection.path().equals(engine.path())) {
-      return LiveEngine.missing(engine, selection.target());
-    }
-    throw new ExplainedException(
-        "Vault has no secrets engine for %s. Enable one, or choose another path with --to."
-            .formatted(selection.target()));
   }
 }

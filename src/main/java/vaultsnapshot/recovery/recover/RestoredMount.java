@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.rewrite.Plugin;
 
 /** Makes sure that an engine or login method works after the restore that brings it back. */
-public final class RestoredMount {
+final class RestoredMount {
   private RestoredMount() {}
 
   /** Fails if the cluster no longer has a plugin, because it might not start with its mount. */
@@ -56,20 +56,26 @@ public final class RestoredMount {
     }
   }
 
-  /** Only the database knows whether the password in the snapshot is still valid. */
   private static List<String> connect(DataApi api, String engine)
       throws VaultException, InterruptedException {
     List<String> problems = new ArrayList<>();
     for (String name : api.list(engine + "config")) {
-      try {
-        api.write(engine + "reset/" + name, new JsonObject());
-      } catch (VaultException failure) {
-        String path = engine + "config/" + name;
-        problems.add(
-            "%s can't connect: %s. If its password was changed since the snapshot, enter the present one: vault write %s password=-"
-                .formatted(path, failure.getMessage(), Printable.shellWord(path)));
-      }
+      connect(api, engine, name).ifPresent(problems::add);
     }
     return problems;
+  }
+
+  /** Only the database knows whether the password in the snapshot is still valid. */
+  static Optional<String> connect(DataApi api, String engine, String name)
+      throws InterruptedException {
+    try {
+      api.write(engine + "reset/" + name, new JsonObject());
+      return Optional.empty();
+    } catch (VaultException failure) {
+      String path = engine + "config/" + name;
+      return Optional.of(
+          "%s can't connect: %s. If its password was changed since the snapshot, enter the present one: vault write %s password=-"
+              .formatted(path, failure.getMessage(), api.arguments(path)));
+    }
   }
 }

@@ -47,6 +47,14 @@ final class SecretVersions {
     return versions.has(Long.toString(version)) && createdTime(version).equals(written);
   }
 
+  List<Long> destroyedBefore(long version) {
+    return versions.keySet().stream()
+        .map(Long::valueOf)
+        .filter(number -> number < version && isDestroyed(number))
+        .sorted()
+        .toList();
+  }
+
   boolean isReadable(long version) {
     return !isDestroyed(version) && !isDeleted(version);
   }

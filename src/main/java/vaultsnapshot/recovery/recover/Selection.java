@@ -37,6 +37,18 @@ public record Selection(String path, String target) {
     return part.asFolder().path.startsWith(asFolder().path);
   }
 
+  /** Returns it without the path of a namespace, if it and its target are in there. */
+  Optional<Selection> below(String prefix) {
+    return path.startsWith(prefix) && target.startsWith(prefix)
+        ? Optional.of(
+            of(path.substring(prefix.length()), Optional.of(target.substring(prefix.length()))))
+        : Optional.empty();
+  }
+
+  Selection withPrefix(String prefix) {
+    return new Selection(prefix + path, prefix + target);
+  }
+
   /** Removes blanks and a slash at the end, as {@code vault kv get} does. */
   Selection stripped() {
     return new Selection(path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""));

@@ -13,6 +13,9 @@ final class StoredPkiRole {
       Map.of("extended_key_usage_list", "ext_key_usage", "issuer", "issuer_ref");
   private static final String NETWORKS = "allowed_ip_sans_cidr";
 
+  /** The old form of the lifetimes, and a default that only Vault Enterprise can change. */
+  private static final String NOT_SHOWN = "(max_)?ttl|no_store_metadata";
+
   private StoredPkiRole() {}
 
   /**
@@ -28,7 +31,7 @@ final class StoredPkiRole {
             .putAll(
                 Json.of(name, Json.objects(stored, name).stream().map(StoredPkiRole::cidr).toList())
                     .asMap());
-      } else if (!name.matches("(max_)?ttl")) {
+      } else if (!name.matches(NOT_SHOWN)) {
         role.add(NAMES.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
       }
     }

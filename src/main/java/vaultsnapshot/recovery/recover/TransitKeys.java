@@ -61,8 +61,13 @@ record TransitKeys(DataApi api, Products products, TransitBackups backups, Strin
     }
     return hasVersionsOf(target, live.get(), Json.objectOrEmpty(backup, "policy"))
         ? Difference.ofSettings(EngineSettings.changes(settings(backup), live.get()))
+            .losing(
+                number(live.get(), "latest_version")
+                        > number(Json.objectOrEmpty(backup, "policy"), "latest_version")
+                    ? List.of(Difference.keptCredentials("latest_version"))
+                    : List.of())
         : Difference.because(
-            "Vault has another key with this name, and never replaces keys. To recover the old one under another name, add --to with a new path.");
+            "Vault has another key with this name, and never replaces keys. To recover the old one under another name, add --to with a new path. To replace the present one for good, add --old-credentials.");
   }
 
   private boolean hasVersionsOf(String target, JsonObject live, JsonObject policy)

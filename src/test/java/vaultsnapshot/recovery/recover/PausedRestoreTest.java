@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PauseState.Clients;
 import vaultsnapshot.recovery.cluster.RateLimits;
-import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.contents.rewrite.LostMount;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.SimulatedCluster;
@@ -200,8 +200,12 @@ final class PausedRestoreTest {
     OpenSnapshot present = OpenableSnapshots.openBao();
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(present);
-    List<Mount> gone = older.namespace("").engineOf("gone/").stream().toList();
-    return PausePlan.of(cluster.session(), cluster.target(), older, "", gone, () -> present);
+    LostMount gone = new LostMount("", older.namespace("").engineOf("gone/").orElseThrow());
+    return PausePlan.of(
+        PresentCluster.read(cluster.session(), cluster.target(), () -> present),
+        older,
+        List.of(gone),
+        List.of());
   }
 
   private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {

@@ -177,6 +177,7 @@ final class RecoveryTest {
         Stream.of(excluded).map(RecoveryTest::select).toList(),
         Optional.empty(),
         overwrite,
+        List.of(),
         false);
   }
 

@@ -29,10 +29,10 @@ import vaultsnapshot.recovery.contents.OpenableSnapshots;
 import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
 
 /** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */
-final class MountMergeTest {
+final class SnapshotMergeTest {
   private final OpenSnapshot present = OpenableSnapshots.openBao();
 
-  MountMergeTest() throws IOException {}
+  SnapshotMergeTest() throws IOException {}
 
   @Test
   void lostEngineComesBackAndNothingElseChanges() throws Exception {
@@ -132,7 +132,8 @@ final class MountMergeTest {
     assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(present))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("another cluster");
-    assertThatThrownBy(() -> new MountMerge(present, OpenableSnapshots.vault(), "", List.of()))
+    assertThatThrownBy(
+            () -> new SnapshotMerge(present, OpenableSnapshots.vault(), List.of(), List.of()))
         .hasMessageContaining("another cluster");
   }
 
@@ -163,9 +164,44 @@ final class MountMergeTest {
     }
   }
 
-  private static MountMerge merge(OpenSnapshot beforePause, String path) throws IOException {
+  @Test
+  void recordsChangeOnlyIfTheyAreStillAsInThePlan() throws Exception {
+    String key = "sys/token/roles/app";
+    OpenSnapshot planned = withEntry(present, key, "planned");
+    SnapshotMerge merge =
+        new SnapshotMerge(
+            planned, older(present), List.of(), List.of(change(key, "sys/", "planned")));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    merge.writeMerged(planned, out, () -> new ByteArrayInputStream(out.toByteArray()));
+
+    assertThat(changedKeys(read("snapshot.snap"), out.toByteArray())).containsExactly(key);
+    assertThatThrownBy(
+            () -> merge.writeMerged(withEntry(present, key, "rotated"), out, planned.archive()))
+        .hasMessage("item has changed since you started. Run the command again.");
+    assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
+        .hasMessageContaining("other data than it should");
+    assertThatThrownBy(() ->
+            new SnapshotMerge(
+                    planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
+                .writeMerged(planned, out, planned.archive()))
+        .as("its engine was disabled")
+        .hasMessageContaining("has changed since");
+  }
+
+  private RecordChange change(String key, String engine, String before) throws IOException {
+    return new RecordChange(
+        "item",
+        mount(older(present), engine).uuid(),
+        key,
+        Optional.of(before.getBytes(StandardCharsets.UTF_8)),
+        Optional.of(new byte[] {'o'}));
+  }
+
+  private static SnapshotMerge merge(OpenSnapshot beforePause, String path) throws IOException {
     OpenSnapshot older = older(beforePause);
-    return new MountMerge(beforePause, older, "", List.of(mount(older, path)));
+    return new SnapshotMerge(
+        beforePause, older, List.of(new LostMount("", mount(older, path))), List.of());
   }
 
   private byte[] merged(OpenSnapshot paused) throws IOException {

@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.contents.KvMount;
+import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.Namespace;
+
+/**
+ * Plans the items of one engine that come back through the API.
+ *
+ * @param request with the paths in the engine's namespace
+ * @param prefix what the user has typed before these paths
+ */
+record ApiWay(
+    RecoveryRequest request,
+    Namespace snapshot,
+    Mount engine,
+    String prefix,
+    RecoveryPlanner planner) {
+  /**
+   * Returns false if the API can't write this engine's data.
+   *
+   * @throws MissingFromSnapshotException if the path is none of the items that it can write
+   */
+  boolean add(Selection typed) throws IOException, InterruptedException {
+    DataApi api = request.api();
+    boolean isEngine = typed.asFolder().path().equals(engine.path());
+    Optional<MovedMount> moved =
+        request.overwrite() && engine.hasUserData() && typed.path().equals(typed.target())
+            ? MovedMount.find(api, engine)
+            : Optional.empty();
+    if (moved.isPresent() && isEngine) {
+      add(typed.asFolder(), List.of(), moved.get());
+      return true;
+    }
+    Items.Reader reader = Items.readerFor(request, snapshot, engine);
+    if (reader == null) {
+      return false;
+    }
+    Selection named =
+        isEngine
+            ? typed.asFolder()
+            : moved
+                .map(now ->
+                    new Selection(
+                        typed.path(), now.from() + typed.path().substring(engine.path().length())))
+                .orElse(typed);
+    LiveEngine live = liveEngine(named);
+    Selection selection =
+        live.path().equals(named.target() + "/")
+            ? Selection.of(named.path(), Optional.of(live.path()))
+            : named;
+    Items items = reader.read(selection, live);
+    live.requireType(KvMount.engine(engine.description()), selection.path());
+    if (!live.exists()) {
+      planner.addEngine(new MissingEngine(api, engine, live.path(), prefix + live.path()));
+    }
+    boolean isReplaced =
+        live.path().equals(engine.path()) && !live.uuid().equals(Optional.of(engine.uuid()));
+    if ((isReplaced || !live.exists()) && !items.lostWithEngine().isEmpty()) {
+      planner.addLoss(prefix + live.path(), items.lostWithEngine());
+    }
+    EngineSettings settings = new EngineSettings(api, engine, items.settings());
+    List<Item> first =
+        (isEngine && engine.hasUserData()) || !live.exists() ? List.of(settings.item()) : List.of();
+    try {
+      add(selection, first, items);
+    } catch (MissingFromSnapshotException missing) {
+      Optional<Item> setting = settings.item(selection.path());
+      if (setting.isPresent()) {
+        add(selection, first, receiver -> receiver.accept(setting.get()));
+      } else if (isEngine || selection.equals(selection.stripped())) {
+        throw missing;
+      } else {
+        try {
+          add(selection.stripped());
+        } catch (ExplainedException noSingleItem) {
+          throw missing;
+        }
+      }
+    }
+    return true;
+  }
+
+  private void add(Selection selection, List<Item> settings, Items items)
+      throws IOException, InterruptedException {
+    ItemsInNamespace typed = new ItemsInNamespace(prefix, items);
+    planner.add(
+        selection.withPrefix(prefix), settings.stream().map(typed::withPrefix).toList(), typed);
+  }
+
+  /** Returns the engine that gets the data. It may have to be enabled again. */
+  private LiveEngine liveEngine(Selection selection) throws IOException, InterruptedException {
+    if (!engine.hasUserData()) {
+      return LiveEngine.builtIn(engine);
+    }
+    Optional<LiveEngine> live = LiveEngine.find(request.api(), selection.target());
+    if (live.isPresent()) {
+      return live.get();
+    }
+    if (selection.target().equals(selection.path())) {
+      return LiveEngine.missing(engine, engine.path());
+    }
+    if (selection.path().equals(engine.path())) {
+      return LiveEngine.missing(engine, selection.target());
+    }
+    throw new ExplainedException(
+        "Vault has no secrets engine for %s. Enable one, or choose another path with --to."
+            .formatted(selection.target()));
+  }
+}

@@ -1,0 +1,201 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.rewrite.LostMount;
+
+/**
+ * Decides how each path comes back: through the API where that is exact, otherwise as its records,
+ * and a disabled engine as a whole. Only the first way needs no pause.
+ */
+final class Ways {
+  /** What {@code diff} shows, but isn't an item of an engine. */
+  private static final Map<String, String> IMPOSSIBLE =
+      Map.of(
+          "sys/audit/",
+              "An audit device can stop the cluster, so enable it yourself. 'vault-snapshot diff' shows no options; your configuration has them.",
+          "sys/namespaces/",
+              "A namespace only comes back with 'restore'. After you have created it again, its secrets, transit keys, CAs and policies can be recovered.",
+          "sys/raw/", "It lies outside all engines, so only 'restore' can bring it back.");
+
+  private final RecoveryRequest request;
+  private final OpenSnapshot snapshot;
+  private final RecoveryPlanner planner;
+  private final Task<PresentCluster> cluster;
+  private final RecordPlanner records;
+
+  /** Why the API's way didn't find a path. */
+  private final Map<Selection, String> notFound = new HashMap<>();
+
+  Ways(
+      RecoveryRequest request,
+      OpenSnapshot snapshot,
+      RecoveryPlanner planner,
+      Task<PresentCluster> cluster)
+      throws IOException {
+    this.request = request;
+    this.snapshot = snapshot;
+    this.planner = planner;
+    this.cluster = cluster;
+    this.records = new RecordPlanner(request, planner, snapshot);
+  }
+
+  void chooseAll() throws IOException, InterruptedException {
+    String base = request.api().namespace();
+    snapshot.namespace(base); // Explains if it doesn't exist.
+    String basePrefix = base.isEmpty() ? "" : base + "/";
+    for (Selection selection : request.selections()) {
+      String prefix =
+          snapshot.namespaces().stream()
+              .filter(path ->
+                  path.startsWith(basePrefix) && (basePrefix + selection.path()).startsWith(path))
+              .map(path -> path.substring(basePrefix.length()))
+              .max(Comparator.comparingInt(String::length))
+              .orElse("");
+      String namespace = (basePrefix + prefix).replaceFirst("/$", "");
+      try {
+        choose(selection, namespace, prefix);
+      } catch (MissingFromSnapshotException missing) {
+        planner.addAbsent(selection, missing.getMessage());
+      }
+    }
+    for (Selection absent : records.plan(cluster)) {
+      planner.addAbsent(
+          absent,
+          notFound.getOrDefault(
+              absent,
+              "%s isn't in this snapshot. Type it as 'vault-snapshot diff' prints it, and a folder with a slash at its end."
+                  .formatted(absent.path())));
+    }
+  }
+
+  private void choose(Selection typed, String namespace, String prefix)
+      throws IOException, InterruptedException {
+    if (!snapshot.readableNamespaces().contains(namespace)) {
+      planner.refuse(
+          typed.path(),
+          "Its namespace has its own unseal keys, so only 'restore' can bring it back.");
+      return;
+    }
+    if (typed.path().equals(prefix)) {
+      planner.refuse(typed.path(), "This is a namespace. Type the paths of its engines or items.");
+      return;
+    }
+    Selection inner =
+        typed
+            .below(prefix)
+            .orElseThrow(() -> new InvalidInputException("--to", "must be in the same namespace"));
+    Optional<String> impossible =
+        IMPOSSIBLE.keySet().stream()
+            .filter(inner.path()::startsWith)
+            .findFirst()
+            .map(IMPOSSIBLE::get);
+    DataApi api = request.api().in(namespace);
+    if (impossible.isEmpty()
+        && !prefix.isEmpty()
+        && Task.unlessRefused(() -> api.read("sys/internal/ui/mounts"))
+            .flatMap(found -> found)
+            .isEmpty()) {
+      impossible = Optional.of("Vault doesn't have its namespace, or your token may not use it.");
+    }
+    if (impossible.isPresent()) {
+      planner.refuse(typed.path(), impossible.get());
+      return;
+    }
+    Namespace home = snapshot.namespace(namespace);
+    Mount engine =
+        home.engineOf(inner.asFolder().path())
+            .orElseThrow(() ->
+                new MissingFromSnapshotException(
+                    "%s isn't in this snapshot. Its engines and login methods are: %s"
+                        .formatted(typed.path(), String.join(", ", home.enginePaths()))));
+    ApiWay viaApi = new ApiWay(request.in(namespace, prefix), home, engine, prefix, planner);
+    boolean isEngine = inner.asFolder().path().equals(engine.path());
+    // The API can't replace the versions of a key.
+    boolean needsRecords =
+        engine.type().equals("transit") && request.oldCredentials().contains(typed);
+    if (!request.whole() && !needsRecords) {
+      try {
+        if (viaApi.add(inner)) {
+          return;
+        }
+      } catch (MissingFromSnapshotException missing) {
+        if (isEngine || !typed.path().equals(typed.target())) {
+          throw missing;
+        }
+        notFound.put(typed, missing.getMessage());
+      }
+    }
+    if (!notFound.containsKey(typed)
+        && (!typed.path().equals(typed.target()) || request.version().isPresent())) {
+      throw new ExplainedException(
+          "%s can only come back at its old path, and has no versions. Omit --to and --secret-version."
+              .formatted(Printable.line(typed.path())));
+    }
+    LostMount lost = new LostMount(namespace, engine);
+    if (request.whole() || (isEngine && isLost(lost, home, api))) {
+      requireWhole(lost, home, api, typed, isEngine);
+      planner.addWholeMount(lost);
+    } else {
+      records.add(isEngine ? typed.asFolder() : typed, namespace, engine);
+    }
+  }
+
+  /** Returns false for an engine that is still in use, so that only its items can come back. */
+  private boolean isLost(LostMount lost, Namespace home, DataApi api)
+      throws IOException, InterruptedException {
+    Mount engine = lost.mount();
+    if (!engine.hasUserData() || engine.rootType().equals("token")) {
+      return false;
+    }
+    requireData(engine, home, api);
+    PresentCluster present = cluster.run();
+    Optional<Mount> live =
+        present
+            .find(lost.namespace(), engine.uuid())
+            .filter(mount -> mount.path().equals(engine.path()));
+    return live.isEmpty() || present.snapshot().namespace(lost.namespace()).isEmpty(live.get());
+  }
+
+  private void requireWhole(
+      LostMount lost, Namespace home, DataApi api, Selection typed, boolean isEngine)
+      throws IOException, InterruptedException {
+    Mount mount = lost.mount();
+    if (!mount.hasUserData() || mount.rootType().equals("token")) {
+      throw new ExplainedException(
+          "Only 'restore' can replace all of %s. To recover its items, omit --whole."
+              .formatted(mount.path()));
+    }
+    if (!isEngine || request.excluded().stream().anyMatch(typed::contains)) {
+      throw new ExplainedException(
+          "%s comes back as a whole. Type only its own path, without --exclude. To recover single items of an engine that exists, omit --whole."
+              .formatted(Printable.line(lost.fullPath())));
+    }
+    requireData(mount, home, api);
+  }
+
+  /** Backups go on after the mistake, so an older snapshot has the data. */
+  private static void requireData(Mount mount, Namespace home, DataApi api)
+      throws IOException, InterruptedException {
+    if (mount.isHalfRemoved()
+        || (LiveEngine.find(api, mount.path()).isPresent() && home.isEmpty(mount))) {
+      throw new MissingFromSnapshotException(
+          "%s is %s in this snapshot."
+              .formatted(
+                  Printable.line(mount.path()),
+                  mount.isHalfRemoved() ? "already half removed" : "empty"));
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.support.damage.Incident;
+import vaultsnapshot.support.everything.Everything;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Passes the lines of {@code diff} to {@code recover}, after all damages of an {@link Incident} in
+ * a random order. To try another order, set the system property {@code seed}.
+ */
+@Tag("both-products")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class UndoIT {
+  @TempDir private static Path folder;
+  private static PostgresServer database;
+  private static LocalCluster cluster;
+  private static BaoApi admin;
+  private static List<String> namespaces;
+
+  @BeforeAll
+  static void damage() {
+    database = PostgresServer.start();
+    cluster = LocalCluster.start(3);
+    admin = cluster.admin();
+    namespaces = Product.chosen() == Product.VAULT ? List.of("") : List.of("", "team/child/");
+    cluster.ca().writePem(folder.resolve("ca.pem"));
+    Everything.create(admin, database);
+    Incident incident = Incident.prepare(admin, Long.getLong("seed", 1));
+    new BaoSetup(admin).kv("busy");
+    admin.post(
+        "auth/approle/role/mailer/custom-secret-id",
+        Json.of("secret_id", "used-once", "num_uses", 1));
+    admin.post(
+        "identity/group/name/parent", Json.of("member_group_ids", List.of(id("group", "old"))));
+    admin.post(
+        "identity/entity-alias",
+        Json.of(
+            "name",
+            "judy",
+            "canonical_id",
+            id("entity", "dave"),
+            "mount_accessor",
+            admin.get("sys/auth/userpass").data().get("accessor")));
+    admin.snapshot(folder.resolve("before.snap"));
+    incident.damage(incident.remaining());
+    // This locks out the role web.
+    incident.ordinaryWork();
+    admin.post("auth/userpass/login/judy", Json.of("password", "CANARY-1"));
+    admin.post(
+        "auth/jwt/config",
+        Json.of(
+            "jwt_validation_pubkeys",
+            admin.get("auth/jwt/config").data().get("jwt_validation_pubkeys"),
+            "bound_issuer",
+            "other"));
+    admin.post(
+        "sys/auth/userpass/tune",
+        Json.of(
+            "token_type",
+            "batch",
+            "listing_visibility",
+            "unauth",
+            "audit_non_hmac_request_keys",
+            "a",
+            "default_lease_ttl",
+            "system",
+            "user_lockout_config",
+            Json.of("lockout_threshold", "9")));
+    admin.delete("database/static-roles/fixed");
+    admin.delete("identity/group/name/outside");
+    admin.post("sys/quotas/config", Json.of("rate_limit_exempt_paths", List.of("sys/health")));
+    admin.post("pki/config/acme", Json.of("dns_resolver", "127.0.0.1:53"));
+    admin.post("database/config/postgresql", Json.of("allowed_roles", "none"));
+    admin.post("database/rotate-root/postgresql");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+    database.close();
+  }
+
+  @Test
+  @Order(1)
+  void withoutOverwriteOnlyMissingItemsArePlanned() {
+    Result plan =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--dry-run",
+            "auth/approle/",
+            "auth/userpass/users/judy",
+            "auth/approle/salt",
+            "sys/audit/file");
+    assertThat(plan.out())
+        .containsSubsequence(
+            "Missing in Vault: 1\n  auth/approle/role/mailer: with its secret IDs (3)",
+            "add --overwrite: 1\n  auth/approle/role/web");
+    assertThat(plan.err())
+        .contains(
+            "Not recovered: 3",
+            "judy\n    It has another value",
+            "It is a salt",
+            "An audit device");
+  }
+
+  @Test
+  @Order(2)
+  void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() throws IOException {
+    Files.writeString(folder.resolve("undo.txt"), run("diff", "before.snap").out());
+    Result result;
+    try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
+      result =
+          run(
+              "recover",
+              "--snapshot",
+              "before.snap",
+              "--overwrite",
+              "--paths",
+              "undo.txt",
+              "--confirm",
+              "127.0.0.1");
+      client.assertNothingIsLost(admin);
+    }
+
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    assertThat(result.out())
+        .containsOnlyOnce(PauseTexts.stage(Stage.PAUSING))
+        .contains("take the alias auth/userpass/judy from entity_");
+    // The plan names the fields of KV secrets.
+    assertThat((result.out() + result.err()).replace("CANARY-name", ""))
+        .doesNotContain(Incident.CANARY);
+    assertThat(result.err().matches("(?s).*standbys use the recovered [^\n]*auth/jwt/config.*"))
+        .isEqualTo(Product.chosen() == Product.OPENBAO);
+    Map<String, String> expected = new HashMap<>();
+    for (String namespace : namespaces) {
+      Map.of(
+              "auth/approle/role/renamed", "its old role_id",
+              "auth/approle/role/locked-out", "its old secret IDs",
+              "auth/userpass/users/heidi", "its old password",
+              "database/config/other", "its old password",
+              "transit/keys/signing-ecdsa-p256", "its old latest_version",
+              "kv2/victim/burnt", "its destroyed versions [1]",
+              "identity/entity/name/dave", "it gets a new ID",
+              "identity/group/name/old", "it gets a new ID",
+              "identity/group/name/ops", "change members +dave",
+              "replaced/", "")
+          .forEach((path, remark) -> expected.put(namespace + path, remark));
+      // A version of KV is written again, with a new number and time.
+      Stream.of("new", "gone", "hidden", "again")
+          .forEach(name -> expected.put(namespace + "kv2/victim/" + name, ""));
+      expected.put(namespace + "pki/key/pending", "");
+    }
+    expected.put("database/config/postgresql", "its old password");
+    expected.put("identity/group/name/outside", "it gets a new ID");
+    // The defaults are stored now.
+    expected.put("sys/quotas/config", "change rate_limit_exempt_paths");
+    String plan = result.out().substring(0, result.out().indexOf("[y/N]"));
+    List<String> left =
+        run("diff", "before.snap").out().lines().filter(line -> !line.startsWith("+")).toList();
+    assertThat(left)
+        .allSatisfy(line -> {
+          String path = line.split(" +", -1)[1];
+          assertThat(expected).as(line).containsKey(path);
+          assertThat(plan)
+              .contains(
+                  "  " + path + (expected.get(path).isEmpty() ? "" : ": " + expected.get(path)));
+        });
+  }
+
+  @Test
+  @Order(3)
+  void oldLoginsAndCredentialsWorkOnEachNode() {
+    for (LocalNode node : cluster.nodes()) {
+      for (String namespace : namespaces) {
+        assertThat(logsIn(node.api(), namespace, "mailer", 0)).isTrue();
+        assertThat(logsIn(node.api(), namespace, "web", 1)).as("unlocked").isTrue();
+        node.api().post(namespace + "auth/userpass/login/ivan", Json.of("password", "CANARY-1"));
+        node.api().post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
+        node.api().post(namespace + "auth/partners/login/pat", Json.of("password", "CANARY"));
+      }
+    }
+    assertThat(admin.list("auth/approle/role/mailer/secret-id")).hasSize(3);
+    assertThat(
+            admin
+                .post("auth/userpass/login/judy", Json.of("password", "CANARY-1"))
+                .auth()
+                .get("entity_id")
+                .getAsString())
+        .isEqualTo(id("entity", "dave"));
+    assertThat(Json.texts(admin.get("identity/group/name/parent").data(), "member_group_ids"))
+        .containsExactly(id("group", "old"));
+    assertThat(admin.get("identity/group/name/outside").data().get("alias").toString())
+        .contains("admins");
+    admin.get("database/creds/app");
+    assertThat(
+            database.accepts(
+                "static",
+                admin.get("database/static-creds/fixed").data().get("password").getAsString()))
+        .as("rotated")
+        .isTrue();
+  }
+
+  @Test
+  @Order(4)
+  void oldCredentialsComeBackOnlyForTypedPaths() {
+    admin.post(
+        "auth/approle/role/locked-out/custom-secret-id", Json.of("secret_id", "CANARY-secret-2"));
+    Result result =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--overwrite",
+            "--old-credentials",
+            "--confirm",
+            "127.0.0.1",
+            "auth/approle/role/renamed",
+            "auth/approle/role/locked-out",
+            "auth/userpass/users/heidi",
+            "transit/keys/signing-ecdsa-p256");
+
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(logsIn(admin, "", "renamed", 0)).isTrue();
+    assertThat(logsIn(admin, "", "new", 0)).isFalse();
+    assertThat(List.of(0, 1, 2)).allMatch(number -> logsIn(admin, "", "locked-out", number));
+    admin.post("auth/userpass/login/heidi", Json.of("password", "CANARY-1"));
+    assertThat(admin.get("transit/keys/signing-ecdsa-p256").data().get("latest_version").getAsInt())
+        .isEqualTo(1);
+    assertThat(run("recover", "--overwrite", "--old-credentials", "--paths", "undo.txt").exitCode())
+        .isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  @Order(5)
+  void itemsThatNoLongerFitAreRefusedBeforeTheQuestion() {
+    admin.delete("auth/approle/role/mailer");
+    admin.post("auth/approle/role/svc5/role-id", Json.of("role_id", "CANARY-mailer"));
+    admin.delete("sys/auth/partners");
+    new BaoSetup(admin).enableAuth("userpass", "partners");
+
+    Result result =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "auth/approle/role/mailer",
+            "auth/partners/users/pat");
+
+    assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(result.err())
+        .contains("Another role has its role ID", "recover --whole auth/partners/");
+    assertThat(result.out()).contains("Nothing was changed.");
+  }
+
+  private static boolean logsIn(BaoApi api, String namespace, String role, int secretId) {
+    JsonObject login =
+        Json.of("role_id", "CANARY-" + role, "secret_id", "CANARY-secret-" + secretId);
+    return api.call("POST", namespace + "auth/approle/login", Optional.of(login)).isSuccess();
+  }
+
+  private static String id(String kind, String name) {
+    return admin.get("identity/%s/name/%s".formatted(kind, name)).data().get("id").getAsString();
+  }
+
+  private static Result run(String... arguments) {
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR",
+            cluster.leader().address().toString(),
+            "VAULT_CACERT",
+            "ca.pem",
+            "VAULT_TOKEN",
+            cluster.keys().rootToken());
+    List<String> answers =
+        new ArrayList<>(cluster.keys().unsealKeys().subList(0, cluster.keys().threshold()));
+    answers.add("yes");
+    return new CommandLineProcess(folder, variables).answer(answers, arguments);
+  }
+}
