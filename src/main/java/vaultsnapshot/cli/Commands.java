@@ -89,6 +89,7 @@ record Commands(CommandContext context) implements Callable<Integer> {
         .addSubcommand(new UsageCommand(context))
         .addSubcommand(new SetupCommand(context))
         .addSubcommand(new CheckCommand(context))
+        .addSubcommand(new SpareKeyCommand(context))
         .addSubcommand("inspect", inspect)
         .addSubcommand(completion)
         .setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.DiffTexts.Interval;
@@ -75,6 +76,8 @@ final class DiffCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
   /** The seal whose keys the user has given. */
   private Optional<Seal> knownSeal = Optional.empty();
 
@@ -91,7 +94,7 @@ final class DiffCommand implements Callable<Integer> {
               ? "a snapshot and --since can't be used together"
               : "nothing to compare. Name one or two snapshots, or add --since TIME");
     }
-    try (SnapshotUnsealer unsealer = new SnapshotUnsealer(context)) {
+    try (SnapshotUnsealer unsealer = spareKey.unsealer(context)) {
       if (since.isPresent()) {
         return history(since.get(), unsealer);
       }
@@ -138,7 +141,7 @@ final class DiffCommand implements Callable<Integer> {
       String address = cluster.node().address().toString();
       context.note("From: " + selected.location());
       context.note("To:   the running cluster at " + address);
-      try (OpenSnapshot present = PresentData.open(context, cluster, file, unsealer);
+      try (OpenSnapshot present = PresentData.read(context, cluster, file, unsealer);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
           OpenSnapshot older = open(fromFile.read(), Optional.of(present), unsealer)) {
         SnapshotDiff diff = compare(older, present);

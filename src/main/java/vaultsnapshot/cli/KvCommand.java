@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
@@ -59,7 +58,7 @@ record KvCommand(CommandContext context) {
           String path)
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot opened = SnapshotUnsealer.unseal(context, file.read())) {
+        OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String folder = SecretPath.strip(path);
       List<KvSecret> batch = new ArrayList<>();
       AtomicLong count = new AtomicLong();
@@ -139,7 +138,7 @@ record KvCommand(CommandContext context) {
           Format format)
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot opened = SnapshotUnsealer.unseal(context, file.read())) {
+        OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       KvSecret secret = read(secrets(opened), path, version);
       if (field.isPresent()) {
         printField(secret, field.get());

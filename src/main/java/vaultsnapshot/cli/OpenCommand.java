@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -55,6 +55,8 @@ final class OpenCommand implements Callable<Integer> {
           "Run this command with the server's address and token, close the server, and exit with the command's exit code. Without a command, the server runs until you press Ctrl-C.")
   private List<String> command = List.of();
 
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
   OpenCommand(CommandContext context) {
     this.context = context;
   }
@@ -92,7 +94,7 @@ final class OpenCommand implements Callable<Integer> {
       InstalledServer program = InstalledServer.find(path(), version);
       context.note("Server:   %s, %s".formatted(program.version(), program.program()));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
-          OpenSnapshot source = SnapshotUnsealer.unseal(context, file.read())) {
+          OpenSnapshot source = spareKey.unseal(context, file.read())) {
         context.note("Starting a temporary server.");
         TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
         try {

@@ -13,6 +13,7 @@ import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.NewestSnapshot;
@@ -120,10 +121,22 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
   }
 
   /**
-   * Takes a snapshot of the cluster into {@code file}, and decrypts it. The caller closes the
-   * result.
+   * Takes a snapshot of the cluster into {@code file}, and decrypts it with the cluster's seal. The
+   * caller closes the result.
    */
   static OpenSnapshot open(
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    download(context, cluster, file);
+    try {
+      return unsealer.unsealWithSeal(new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
+    }
+  }
+
+  /** Like {@link #open}, but a spare key is enough, because the caller only reads the data. */
+  static OpenSnapshot read(
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);

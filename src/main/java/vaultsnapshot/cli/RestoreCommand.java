@@ -19,6 +19,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
@@ -50,7 +51,6 @@ import vaultsnapshot.recovery.restore.RewrittenRestore;
         "The command verifies the snapshot, asks for unseal keys if it needs any, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
 final class RestoreCommand implements Callable<Integer> {
   private final CommandContext context;
-  private final SnapshotUnsealer unsealer;
 
   @Parameters(paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
   private String argument = "";
@@ -84,11 +84,12 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
   private boolean dryRun;
 
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
   @Mixin private FormerOptions formerOptions = new FormerOptions();
 
   RestoreCommand(CommandContext context) {
     this.context = context;
-    this.unsealer = new SnapshotUnsealer(context);
   }
 
   @Override
@@ -97,12 +98,12 @@ final class RestoreCommand implements Callable<Integer> {
     if (copy && move) {
       throw HostConfirmation.refused("--copy and --move", "can't be used together");
     }
-    try (unsealer;
+    try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         VaultClient vault = connect();
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
-      TargetCluster target = TargetCluster.read(cluster);
+      TargetCluster target = readTarget(cluster);
       if (newCluster) {
         target.requireNew();
       }
@@ -112,12 +113,12 @@ final class RestoreCommand implements Callable<Integer> {
           new ClusterComparison(target, snapshot.clusterId(), meta, origin, newCluster);
       comparison.requirePossible();
       OldCluster typed = copy ? OldCluster.RUNS : move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
-      if (comparison.needsRewriting() || canRewriteWithKms(comparison)) {
-        return restoreRewritten(cluster, snapshot, comparison, typed);
+      if (comparison.needsRewriting() || canRewriteWithKms(unsealer, comparison)) {
+        return restoreRewritten(unsealer, cluster, snapshot, comparison, typed);
       }
       OldCluster oldCluster = askIfUnknown(snapshot, comparison, typed);
       if (oldCluster == OldCluster.RUNS) {
-        return restoreRewritten(cluster, snapshot, comparison, oldCluster);
+        return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
       }
       Task<InputStream> upload =
           () ->
@@ -126,6 +127,15 @@ final class RestoreCommand implements Callable<Integer> {
       Replacement plain = new PlainRestore(comparison, upload, snapshot.sizeBytes());
       return askAndRestore(
           cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, plain));
+    }
+  }
+
+  private static TargetCluster readTarget(VaultSession cluster)
+      throws IOException, InterruptedException {
+    try {
+      return TargetCluster.read(cluster);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
     }
   }
 
@@ -141,7 +151,7 @@ final class RestoreCommand implements Callable<Integer> {
    * A cluster with the same KMS key would take the snapshot as it is, but lose its root tokens.
    * That remains the way for users who may not use the key.
    */
-  private boolean canRewriteWithKms(ClusterComparison comparison) {
+  private boolean canRewriteWithKms(SnapshotUnsealer unsealer, ClusterComparison comparison) {
     return !newCluster
         && comparison.source() != ClusterComparison.Source.TARGET
         && unsealer.opensWithoutAsking(comparison.origin().seal());
@@ -149,6 +159,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   /** Asks for all keys before the questions whose answers appear on the screen. */
   private int restoreRewritten(
+      SnapshotUnsealer unsealer,
       VaultSession cluster,
       SelectedSnapshot snapshot,
       ClusterComparison comparison,
@@ -162,7 +173,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
-        OpenSnapshot source = unseal(file);
+        OpenSnapshot source = unseal(unsealer, file);
         StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
       if (known == OldCluster.RUNS) {
         comparison.requireOtherCluster(source);
@@ -178,7 +189,8 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private OpenSnapshot unseal(TemporarySnapshot file) throws IOException, InterruptedException {
+  private OpenSnapshot unseal(SnapshotUnsealer unsealer, TemporarySnapshot file)
+      throws IOException, InterruptedException {
     SealedSnapshot sealed = file.read();
     KmsKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
     return unsealer.unseal(sealed, "the snapshot's unseal key");

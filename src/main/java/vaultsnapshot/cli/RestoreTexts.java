@@ -217,9 +217,9 @@ final class RestoreTexts {
     }
     return present.type().equals(seal.type())
         ? "Make sure that the key %s still exists and that each node may use it."
-            .formatted(seal.keyId())
+            .formatted(seal.keyName())
         : "Set the seal '%s' with the key %s in each node's configuration."
-            .formatted(seal.type(), seal.keyId());
+            .formatted(seal.type(), seal.keyName());
   }
 
   /** Returns why the command asks for unseal keys. */
@@ -234,7 +234,7 @@ final class RestoreTexts {
                   : "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore.";
         };
     return why
-        + " The command rewrites the snapshot, so that this cluster keeps its present keys and root tokens. This needs the unseal keys or KMS keys of both.";
+        + " The command rewrites the snapshot, so that this cluster keeps its present keys and root tokens. This needs the keys of both seals.";
   }
 
   private static String age(Instant time) {

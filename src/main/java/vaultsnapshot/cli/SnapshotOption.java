@@ -6,8 +6,8 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 
-/** The option {@code --snapshot} of commands that read secrets from a snapshot. */
-final class SnapshotOption {
+/** The options of commands that read secrets from a snapshot. */
+final class SnapshotOption extends SpareKeyOption {
   @Option(
       names = "--snapshot",
       paramLabel = "SNAPSHOT",

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -40,6 +40,8 @@ final class UsageCommand implements Callable<Integer> {
       description = "Show only what isn't encrypted: UUIDs instead of the engines' names.")
   private boolean withoutKeys;
 
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
   UsageCommand(CommandContext context) {
     this.context = context;
   }
@@ -59,7 +61,7 @@ final class UsageCommand implements Callable<Integer> {
     if (withoutKeys) {
       return StorageUsage.of(sealed);
     }
-    try (OpenSnapshot snapshot = SnapshotUnsealer.unseal(context, sealed)) {
+    try (OpenSnapshot snapshot = spareKey.unseal(context, sealed)) {
       return StorageUsage.of(snapshot);
     }
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.selection.CatalogConnection;
@@ -69,6 +70,13 @@ final class VerifyCommand implements Callable<Integer> {
       description = "Test whether the unseal keys decrypt every entry. Shows no secrets.")
   private boolean decrypt;
 
+  @Option(
+      names = "--without-kms",
+      description = "With --decrypt: use only a spare key and the recovery keys, as a rehearsal.")
+  private boolean withoutKms;
+
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
   VerifyCommand(CommandContext context) {
     this.context = context;
   }
@@ -88,6 +96,9 @@ final class VerifyCommand implements Callable<Integer> {
       return decrypt();
     }
 
+    if (withoutKms || spareKey.file().isPresent()) {
+      throw new InvalidInputException("--without-kms and --spare-key", "need --decrypt");
+    }
     boolean hasNoReceipt =
         SnapshotFile.find(argument).isPresent()
             || CatalogConnection.foreignKey(argument).isPresent();
@@ -127,8 +138,12 @@ final class VerifyCommand implements Callable<Integer> {
 
   private int decrypt() throws IOException, InterruptedException {
 
-    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument);
-        OpenSnapshot opened = SnapshotUnsealer.unseal(context, file.read())) {
+    try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
+        TemporarySnapshot file = TemporarySnapshot.fetch(context, argument);
+        OpenSnapshot opened =
+            withoutKms
+                ? unsealer.unsealWithSpareKey(file.read())
+                : unsealer.unseal(file.read(), "unseal key")) {
       opened.decryptAll().forEach((kind, count) -> context.print(count + " entries " + kind));
     }
     return ExitCode.SUCCESS;

@@ -34,7 +34,7 @@ public final class KmsKeyChange {
    */
   public static Optional<String> describe(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
-    if (!seal.type().equals("awskms") || !CatalogConnection.isAddress(location)) {
+    if (!seal.isKms() || !CatalogConnection.isAddress(location)) {
       return Optional.empty();
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, location)) {

@@ -37,6 +37,11 @@ public interface SelectedSnapshot extends AutoCloseable {
     }
   }
 
+  /** Returns when S3 stored it, if it comes from there. */
+  default Optional<Instant> storedAt() throws IOException, InterruptedException {
+    return Optional.empty();
+  }
+
   /** Returns the ID of its cluster, if the object's metadata contains it. */
   default Optional<String> clusterId() {
     return Optional.empty();

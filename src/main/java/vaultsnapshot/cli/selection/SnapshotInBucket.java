@@ -61,6 +61,11 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
     return stored.isPresent() ? stored : SelectedSnapshot.super.takenAt();
   }
 
+  @Override
+  public Optional<Instant> storedAt() throws IOException, InterruptedException {
+    return store.catalog().bucket().storedAt(version);
+  }
+
   /** Snapshots of other tools have none. */
   private Optional<SnapshotName> name() {
     return SnapshotName.parse(store.settings().cluster(), version.key());

@@ -1,22 +1,24 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.StandardInput;
-import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.contents.EnteredKeys;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
 import vaultsnapshot.recovery.contents.SealServices;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.contents.SpareKeyMaker;
+import vaultsnapshot.recovery.contents.SpareKeys;
+import vaultsnapshot.recovery.contents.UnavailableKeyException;
 import vaultsnapshot.recovery.contents.WrongKeyException;
 
 /**
@@ -29,63 +31,175 @@ public final class SnapshotUnsealer implements AutoCloseable {
 
   private final CommandContext context;
   private final Set<String> shownKeys = new HashSet<>();
-  private final SealServices services = new SealServices(this::showKey);
+  private final SealServices services;
+  private final SpareKeyUnsealer spare;
   private List<byte[]> lastKeys = List.of();
 
+  /** Creates one that looks for spare keys in the bucket. */
   public SnapshotUnsealer(CommandContext context) {
-    this.context = context;
+    this(context, new SpareKeyUnsealer(context, Optional.empty()));
   }
 
-  /** Decrypts a command's only snapshot. The caller closes it. */
-  public static OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
-      throws IOException, InterruptedException {
-    try (SnapshotUnsealer unsealer = new SnapshotUnsealer(context)) {
-      return unsealer.unseal(snapshot, "unseal key");
-    }
+  /** Creates one that uses the spare key in this file, if there is one. */
+  public SnapshotUnsealer(CommandContext context, Optional<Path> spareKey) throws IOException {
+    this(
+        context,
+        new SpareKeyUnsealer(
+            context,
+            spareKey.isPresent()
+                ? Optional.of(SpareKeyUnsealer.read(spareKey.get()))
+                : Optional.empty()));
+  }
+
+  private SnapshotUnsealer(CommandContext context, SpareKeyUnsealer spare) {
+    this.context = context;
+    this.spare = spare;
+    this.services = new SealServices(context.environment().variables(), this::showKey);
   }
 
   /**
-   * Decrypts a snapshot. The caller closes it.
+   * Decrypts a snapshot, with a spare key if its KMS key is unavailable. The caller closes it.
    *
    * @param keyName what to ask for, such as {@code unseal key}
    */
   public OpenSnapshot unseal(SealedSnapshot snapshot, String keyName)
       throws IOException, InterruptedException {
-    if (!lastKeys.isEmpty() && snapshot.seal().hasEnteredKeys()) {
+    try {
+      return unsealWithSeal(snapshot, keyName);
+    } catch (UnavailableKeyException unavailable) {
+      if (!snapshot.seal().isKms()) {
+        throw unavailable;
+      }
+      SpareKeys spares = spare.find(snapshot, unavailable.getMessage());
+      if (!spares.kmsWorks(service(snapshot.seal()))) {
+        context.note(unavailable.getMessage());
+        return spare.unseal(snapshot, spares);
+      }
+    }
+    try {
+      // The first failure can have been a short outage.
+      return unsealWithSeal(snapshot, keyName);
+    } catch (UnavailableKeyException onlyForThisSnapshot) {
+      throw new DamagedArchiveException(
+          "the cluster's KMS key works, but not for %s. So no spare key is used. Use another snapshot."
+              .formatted(Printable.line(snapshot.location())));
+    }
+  }
+
+  /** Decrypts a snapshot as if its KMS key was lost. The caller closes it. */
+  public OpenSnapshot unsealWithSpareKey(SealedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    SpareKeyMaker.requireKms(snapshot.seal());
+    return spare.unseal(
+        snapshot,
+        spare.find(
+            snapshot,
+            "The snapshot can't be decrypted without KMS. To create a spare key, run 'vault-snapshot spare-key'."));
+  }
+
+  /** Like {@link #unseal}, but never with a spare key. The result can seal other archives. */
+  public OpenSnapshot unsealWithSeal(SealedSnapshot snapshot, String keyName)
+      throws IOException, InterruptedException {
+    Seal seal = snapshot.seal();
+    OpenSnapshot opened;
+    try {
+      opened =
+          seal.hasEnteredKeys()
+              ? unsealWithEnteredKeys(snapshot, keyName)
+              : snapshot.unseal(service(seal));
+    } catch (UnavailableKeyException | WrongKeyException failure) {
+      throw new UnavailableKeyException(
+          Printable.line(
+                  keyName.equals(OWN_KEY)
+                      ? "The running cluster has the seal '%s', and the command can't use it. "
+                          .formatted(seal.type())
+                      : "The snapshot %s has the seal '%s', and can't be decrypted with it. "
+                          .formatted(snapshot.location(), seal.type()))
+              + failure.getMessage(),
+          failure);
+    }
+    if (!opened.isAuthentic()) {
+      context.note(
+          "The snapshot's checksums are sealed with another KMS key than its data. If the cluster never had both keys, the snapshot is forged.");
+    }
+    lastKeys.forEach(key -> Arrays.fill(key, (byte) 0));
+    lastKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
+    return opened;
+  }
+
+  private SealKeyUnwrapper service(Seal seal) throws UnavailableKeyException {
+    return services
+        .of(seal)
+        .orElseThrow(() ->
+            new UnavailableKeyException(
+                "Only %s are supported.".formatted(SealServices.SUPPORTED)));
+  }
+
+  private OpenSnapshot unsealWithEnteredKeys(SealedSnapshot snapshot, String keyName)
+      throws IOException, InterruptedException {
+    if (!lastKeys.isEmpty()) {
       try {
         return snapshot.unseal(lastKeys);
       } catch (WrongKeyException otherKeys) {
         // The user enters them.
       }
     }
-    Seal seal = snapshot.seal();
-    OpenSnapshot opened =
-        seal.hasEnteredKeys()
-            ? unsealWithEnteredKeys(context, snapshot, keyName)
-            : snapshot.unseal(services.of(seal).orElseThrow(() -> unsupported(seal)));
-    if (!opened.isAuthentic()) {
-      context.note(
-          "The snapshot's checksums are sealed with another KMS key than its data. If the cluster never had both keys, the snapshot is forged.");
+    if (snapshot.seal().isShamir()) {
+      return new KeyPrompt(context, keyName, List.of(snapshot.requiredUnsealKeys()))
+          .ask(snapshot::unseal);
     }
-    close();
-    lastKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
-    return opened;
+    List<byte[]> keys = new ArrayList<>();
+    try {
+      for (String id : snapshot.staticKeyIds()) {
+        keys.add(staticKey(snapshot, id, keyName));
+      }
+      return snapshot.unseal(keys);
+    } finally {
+      keys.forEach(key -> Arrays.fill(key, (byte) 0));
+    }
   }
 
-  private static ExplainedException unsupported(Seal seal) {
-    return new ExplainedException(
-        "The snapshot can't be decrypted, because its cluster uses the seal '%s'. Only %s are supported."
-            .formatted(Printable.line(seal.type()), SealServices.SUPPORTED));
+  private byte[] staticKey(SealedSnapshot snapshot, String id, String keyName)
+      throws IOException, InterruptedException {
+    try {
+      return snapshot.staticKey(id, lastKeys).clone();
+    } catch (WrongKeyException notYetEntered) {
+      String name =
+          "%s '%s'".formatted(keyName.replace("unseal key", "static seal key"), Printable.line(id));
+      return new KeyPrompt(context, name, List.of())
+          .ask(entered -> snapshot.staticKey(id, entered).clone());
+    }
   }
 
   /**
    * Decrypts an older snapshot of a cluster with its present keys, also after a rekey. The caller
    * closes it.
    */
-  public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot present) throws IOException {
-    OpenSnapshot opened =
-        older.unsealWith(
-            present, services.of(older.seal()).orElseGet(SealKeyUnwrapper::unavailable));
+  public OpenSnapshot unsealWith(SealedSnapshot older, OpenSnapshot present)
+      throws IOException, InterruptedException {
+    OpenSnapshot opened;
+    try {
+      opened =
+          older.unsealWith(
+              present, services.of(older.seal()).orElseGet(SealKeyUnwrapper::unavailable));
+    } catch (UnavailableKeyException unavailable) {
+      if (older.seal().isStatic()) {
+        byte[] key = staticKey(older, older.staticKeyIds().getLast(), "the snapshot's unseal key");
+        try {
+          return older.unsealWith(present, SealKeyUnwrapper.of(key));
+        } finally {
+          Arrays.fill(key, (byte) 0);
+        }
+      }
+      if (!present.isAuthentic()) {
+        // KMS didn't open the present snapshot either.
+        return unseal(older, "unseal key");
+      }
+      throw new UnavailableKeyException(
+          "The snapshot %s can't be checked for changes. %s"
+              .formatted(Printable.line(older.location()), unavailable.getMessage()),
+          unavailable);
+    }
     if (!opened.isAuthentic()) {
       context.note(
           Printable.line(
@@ -111,69 +225,6 @@ public final class SnapshotUnsealer implements AutoCloseable {
   public void close() {
     lastKeys.forEach(key -> Arrays.fill(key, (byte) 0));
     lastKeys = List.of();
-  }
-
-  private static OpenSnapshot unsealWithEnteredKeys(
-      CommandContext context, SealedSnapshot snapshot, String keyName)
-      throws IOException, InterruptedException {
-    boolean terminal = StandardInput.hide();
-    boolean interrupted = false;
-    try (EnteredKeys keys = new EnteredKeys(snapshot)) {
-      String unreadable = "";
-      for (int line = 1; true; line++) {
-        String name = keys.next(keyName);
-        if (terminal) {
-          context.err().print("Enter " + name + " (hidden): ");
-          context.err().flush();
-        }
-        byte[] text =
-            StandardInput.readText(context.in(), name + ", each on its own line" + unreadable);
-        if (terminal) {
-          context.err().println();
-        }
-        boolean blank = isBlank(text);
-        Optional<String> problem = keys.add(text);
-        if (problem.isPresent()) {
-          if (!blank) {
-            unreadable =
-                ". Line %d contains no new unseal key. %s"
-                    .formatted(line, problem.get().replaceFirst("[.]$", ""));
-          }
-          if (terminal) {
-            context.note("This can't be used as the next key. " + problem.get());
-          }
-        } else if (keys.areEnough()) {
-          try {
-            return keys.open();
-          } catch (WrongKeyException wrong) {
-            String message =
-                keyName.equals(OWN_KEY)
-                    ? "These aren't the cluster's present unseal keys. Check for typing errors."
-                    : wrong.getMessage();
-            if (!terminal) {
-              throw new ExplainedException(
-                  message.replaceFirst("[.]$", "") + unreadable + ".", wrong);
-            }
-            context.note(message);
-          }
-        }
-      }
-    } catch (InterruptedException interruption) {
-      interrupted = true;
-      throw interruption;
-    } finally {
-      if (terminal) {
-        // After Ctrl-C, a thread still waits for a line, and no other program could read before it.
-        if (!interrupted) {
-          StandardInput.discardUnread();
-        }
-        StandardInput.show();
-      }
-    }
-  }
-
-  /** Returns whether the line is empty or has only blanks, a byte order mark or the like. */
-  private static boolean isBlank(byte[] line) {
-    return IntStream.range(0, line.length).allMatch(i -> line[i] <= ' ');
+    spare.close();
   }
 }

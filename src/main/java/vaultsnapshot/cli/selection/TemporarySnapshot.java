@@ -14,16 +14,22 @@ public final class TemporarySnapshot implements AutoCloseable {
   private final StagedFile file;
   private final UnpackedArchive content;
   private final SelectedSnapshot original;
+  private final SealedSnapshot.Source source;
   private final ProgressLine progress;
 
   /** Whether counted entries show the progress instead of bytes. */
   private boolean counts;
 
   private TemporarySnapshot(
-      StagedFile file, UnpackedArchive content, SelectedSnapshot original, ProgressLine progress) {
+      StagedFile file,
+      UnpackedArchive content,
+      SelectedSnapshot original,
+      SealedSnapshot.Source source,
+      ProgressLine progress) {
     this.file = file;
     this.content = content;
     this.original = original;
+    this.source = source;
     this.progress = progress;
   }
 
@@ -44,7 +50,9 @@ public final class TemporarySnapshot implements AutoCloseable {
       file.requireSpace(selected.sizeBytes());
       UnpackedArchive content =
           selected.read(context, "Reading", archive -> new UnpackedArchive(archive, file));
-      return new TemporarySnapshot(file, content, selected, new ProgressLine(context));
+      SealedSnapshot.Source source =
+          new SealedSnapshot.Source(selected.location(), selected.storedAt());
+      return new TemporarySnapshot(file, content, selected, source, new ProgressLine(context));
     } catch (IOException | InterruptedException failure) {
       file.close();
       throw failure;
@@ -63,10 +71,12 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Reads the snapshot. Each later pass over it shows its progress too. */
   public SealedSnapshot read() throws IOException {
-    return new SealedSnapshot(() ->
-        counts
-            ? content.open(_ -> {}, () -> {})
-            : content.open(progress.forStage("Reading", content.sizeBytes()), progress::clear));
+    return new SealedSnapshot(
+        () ->
+            counts
+                ? content.open(_ -> {}, () -> {})
+                : content.open(progress.forStage("Reading", content.sizeBytes()), progress::clear),
+        source);
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import vaultsnapshot.core.stream.Crc32c;
 
 /** Verifies a snapshot archive while it streams. */
@@ -25,7 +26,7 @@ public final class ArchiveVerifier {
    * @throws DamagedArchiveException if the archive is damaged
    */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
-    return verify(archive, LastingData.START_BYTES, (_, _, _) -> {});
+    return verify(archive, LastingData.START_BYTES, (_, _, _) -> {}, _ -> {});
   }
 
   /**
@@ -40,11 +41,22 @@ public final class ArchiveVerifier {
         archive,
         SHOWN_BYTES,
         (entry, _, _) ->
-            onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value()));
+            onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value()),
+        _ -> {});
+  }
+
+  /** Verifies an archive, and collects what it shows of the seal. */
+  public static VerifiedSnapshot verify(InputStream archive, SealEntries.Collector seal)
+      throws IOException {
+    return verify(archive, SHOWN_BYTES, (entry, _, _) -> seal.addEntry(entry), seal::addSealedSums);
   }
 
   private static VerifiedSnapshot verify(
-      InputStream archive, int shownBytes, EntryStart.Receiver onEntry) throws IOException {
+      InputStream archive,
+      int shownBytes,
+      EntryStart.Receiver onEntry,
+      Consumer<byte[]> onSealedSums)
+      throws IOException {
     MessageDigest sha256 = Sha256.newDigest();
     Crc32c crc32c = new Crc32c();
     CompressedBytes compressed =
@@ -56,7 +68,7 @@ public final class ArchiveVerifier {
             });
     try (ArchiveReader reader = new ArchiveReader(compressed)) {
       long entries = reader.countEntries(shownBytes, onEntry);
-      List<String> unknown = verifyEnd(reader);
+      List<String> unknown = verifyEnd(reader, onSealedSums);
       return new VerifiedSnapshot(
           compressed.sizeBytes(),
           HexFormat.of().formatHex(sha256.digest()),
@@ -69,11 +81,14 @@ public final class ArchiveVerifier {
   }
 
   /** Checks the sums and all else that follows the entries. Returns the unknown content. */
-  static List<String> verifyEnd(ArchiveReader reader) throws IOException {
+  static List<String> verifyEnd(ArchiveReader reader, Consumer<byte[]> onSealedSums)
+      throws IOException {
     byte[] sums = reader.readSums();
     // The verifier can't check the content, because only the cluster's seal decrypts it.
-    if (reader.readSealedSums().length == 0) {
-      throw new DamagedArchiveException(
+    byte[] sealedSums = reader.readSealedSums();
+    onSealedSums.accept(sealedSums);
+    if (sealedSums.length == 0) {
+      throw DamagedArchiveException.brokenOff(
           "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
     }
     TarReader members = reader.finishMembers();

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
-import java.util.function.UnaryOperator;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -27,14 +26,19 @@ public final class ArchiveWriter {
     void writeTo(OutputStream out) throws IOException;
   }
 
+  /** Encrypts with the seal of the cluster that will get the archive. */
+  @FunctionalInterface
+  public interface Sealer {
+    byte[] encrypt(byte[] content) throws IOException;
+  }
+
   /**
    * Writes an archive and leaves {@code out} open.
    *
    * @param meta the text of meta.json, whose Size must be {@code stateBytes}
    * @param seal encrypts the text of SHA256SUMS
    */
-  public static void write(
-      OutputStream out, String meta, long stateBytes, State state, UnaryOperator<byte[]> seal)
+  public static void write(OutputStream out, String meta, long stateBytes, State state, Sealer seal)
       throws IOException {
     // Most entries are encrypted, so compressing them only takes time.
     GZIPOutputStream gzip =
@@ -51,7 +55,7 @@ public final class ArchiveWriter {
     byte[] sums =
         (metaHash + "  meta.json\n" + stateHash + "  state.bin\n")
             .getBytes(StandardCharsets.US_ASCII);
-    byte[] sealed = seal.apply(sums);
+    byte[] sealed = seal.encrypt(sums);
     member(gzip, "SHA256SUMS", sums.length, member -> member.write(sums));
     member(gzip, "SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
     gzip.write(new byte[2 * BLOCK_BYTES]);

@@ -73,7 +73,7 @@ final class CompressedBytes {
   }
 
   private DamagedArchiveException endedEarly() {
-    return new DamagedArchiveException(
+    return DamagedArchiveException.brokenOff(
         "it ended early, after %d bytes, in %s. The server or the connection cut it off"
             .formatted(sizeBytes, part));
   }

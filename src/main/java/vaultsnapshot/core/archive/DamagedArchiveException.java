@@ -4,8 +4,39 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The snapshot archive is incomplete or damaged. The message never quotes its content. */
 public final class DamagedArchiveException extends ExplainedException {
+  /** Such a cluster goes on working, so its snapshots can be the only sign. */
+  private static final String SEAL_HINT =
+      "With auto-unseal, check that the cluster can use its seal, such as its KMS key: each snapshot needs it at its end";
+
+  private final String problem;
+  private final boolean brokeOff;
+
   /** Creates a failure that a new download can fix. */
   public DamagedArchiveException(String problem) {
+    this(problem, false);
+  }
+
+  private DamagedArchiveException(String problem, boolean brokeOff) {
     super("Snapshot is damaged: " + problem, true, null);
+    this.problem = problem;
+    this.brokeOff = brokeOff;
+  }
+
+  /** Returns the failure of an archive that its writer didn't complete. */
+  static DamagedArchiveException brokenOff(String problem) {
+    return new DamagedArchiveException(problem, true);
+  }
+
+  /** Returns this failure with advice for an archive that a cluster was just sending. */
+  public DamagedArchiveException inDownload() {
+    return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
+  }
+
+  /** Returns this failure for a fresh snapshot of a cluster, which says nothing about a backup. */
+  public ExplainedException ofRunningCluster() {
+    return new ExplainedException(
+        "The running cluster couldn't send a snapshot of its present data: %s. The stored snapshots aren't affected."
+            .formatted(inDownload().problem.replaceFirst("[.]( Use another snapshot[.])?$", "")),
+        this);
   }
 }

@@ -38,6 +38,10 @@ final class EntryStart {
     return Arrays.copyOfRange(bytes, keyStart, keyEnd);
   }
 
+  boolean hasKey(byte[] key) {
+    return Arrays.equals(bytes, keyStart, keyEnd, key, 0, key.length);
+  }
+
   byte[] value() {
     int end = fieldEnd(keyEnd);
     return Arrays.copyOfRange(bytes, position, end);

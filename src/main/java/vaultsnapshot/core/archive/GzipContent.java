@@ -55,7 +55,7 @@ final class GzipContent implements AutoCloseable {
    */
   int take(long max) throws IOException {
     if (atEnd()) {
-      throw new DamagedArchiveException(
+      throw DamagedArchiveException.brokenOff(
           "its content ended early, in %s, because the server stopped writing it. The server's log says why"
               .formatted(compressed.part()));
     }

@@ -54,7 +54,7 @@ final class TarReader {
     TarHeader header =
         nextKnown(name)
             .orElseThrow(() ->
-                new DamagedArchiveException(
+                DamagedArchiveException.brokenOff(
                     "%s is missing, because the server stopped writing the snapshot. The server's log says why"
                         .formatted(name)));
     if (!header.name().equals(name)) {

@@ -43,7 +43,7 @@ public final class UnpackedArchive {
       state.requireSpace(sizeBytes);
       reader.copyStateTo(state);
       reader.countEntries(ArchiveVerifier.SHOWN_BYTES, this::addToIndex);
-      ArchiveVerifier.verifyEnd(reader);
+      ArchiveVerifier.verifyEnd(reader, _ -> {});
       metaJson = reader.metaJson();
       time = reader.time();
       sums = reader.readSums();

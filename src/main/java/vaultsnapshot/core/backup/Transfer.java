@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.config.Login;
@@ -189,7 +190,11 @@ final class Transfer {
    */
   private <T> T runStage(String stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
-    return run.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+    try {
+      return run.time(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.inDownload();
+    }
   }
 
   private InputStream read(Download download) {

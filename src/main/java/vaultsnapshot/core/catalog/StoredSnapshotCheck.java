@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.VerificationReport.Finding;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -26,11 +27,17 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
   /** Checks one version of a snapshot. */
   public Finding check(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
+    return check(name, version, new SealEntries.Collector());
+  }
+
+  /** Checks one version of a snapshot, and collects what it shows of the seal. */
+  public Finding check(SnapshotName name, BucketObject version, SealEntries.Collector seal)
+      throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
     if (version.isReadable()) {
       try {
-        content = Optional.of(catalog.verify(version, onBytes));
+        content = Optional.of(catalog.verify(version, onBytes, seal));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }

@@ -107,6 +107,18 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     }
   }
 
+  /** Returns when S3 stored exactly this version. */
+  public Optional<Instant> storedAt(BucketObject version)
+      throws BucketException, InterruptedException {
+    HeadObjectRequest request =
+        HeadObjectRequest.builder()
+            .bucket(settings.bucket())
+            .key(settings.fullKey(version.key()))
+            .ifMatch(version.eTag())
+            .build();
+    return find(request, s3::headObject).map(HeadObjectResponse::lastModified);
+  }
+
   /** Returns whether an object existed and was deleted. Only buckets with versions know this. */
   public boolean isDeleted(String key) throws BucketException, InterruptedException {
     HeadObjectRequest request =

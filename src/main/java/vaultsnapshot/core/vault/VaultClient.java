@@ -122,6 +122,11 @@ public final class VaultClient implements AutoCloseable {
     return response.status() == 200 && !response.body().contains("is not available in this binary");
   }
 
+  /** Sends a request to the first address, and returns the answer, whatever its status. */
+  public VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
+    return sender.send(addresses().getFirst(), request);
+  }
+
   /** Returns the calls that show and change a single server. */
   public SystemApi system() {
     return new SystemApi(sender);

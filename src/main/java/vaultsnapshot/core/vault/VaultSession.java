@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.CopyingInputStream;
 import vaultsnapshot.core.stream.ProgressInputStream;
@@ -128,6 +129,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       InputStream archive = new CopyingInputStream(new ProgressInputStream(download, onBytes), out);
       return BoundedCall.run(
           () -> ArchiveVerifier.verify(archive), vault.sender().deadline(), download::abort);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
     }
   }
 

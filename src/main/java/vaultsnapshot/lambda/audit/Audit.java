@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SharedFolder;
@@ -103,16 +104,28 @@ public final class Audit {
         catalog.keyPrefix(), () -> losses.addAll(retention.checkLosses(records.wereDeleted())));
     retention.checkNewest();
     Map<String, String> tags = retention.checkDue();
+    SpareKeyCheck spareKeys =
+        new SpareKeyCheck(
+            catalog.bucket(), previous.map(AuditRecord::spareKeys).orElse(List.of()), problems);
+    spareKeys.checkObjects(now());
     ReadBack readBack =
         new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
     List<AuditedSnapshot> audited = readBack.run(candidates(folder.snapshots(), previous));
     audited.forEach(this::reportDefect);
+    Optional<SealEntries> seal =
+        folder.snapshots().stream()
+            .findFirst()
+            .flatMap(newest -> readBack.seal(newest.name()))
+            .or(() -> previous.flatMap(AuditRecord::seal));
+    seal.ifPresent(spareKeys::checkFit);
     AuditRecord record =
         new AuditRecord(
             now(),
             audited.stream().map(each -> each.withTag(tags)).toList(),
             losses,
-            problems.ids());
+            problems.ids(),
+            spareKeys.known(),
+            seal);
     if (storeRecord) {
       problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -19,9 +20,16 @@ import vaultsnapshot.core.text.RecordJson;
  * @param snapshots all snapshots that existed
  * @param losses deletions that can still be undone
  * @param problems the reported problems
+ * @param spareKeys all spare keys that existed or are missed
+ * @param seal that of the newest snapshot that an audit could read
  */
 record AuditRecord(
-    Instant finishedAt, List<AuditedSnapshot> snapshots, List<Loss> losses, List<String> problems) {
+    Instant finishedAt,
+    List<AuditedSnapshot> snapshots,
+    List<Loss> losses,
+    List<String> problems,
+    List<AuditedSpareKey> spareKeys,
+    Optional<SealEntries> seal) {
 
   /**
    * A snapshot that an audit has seen.
@@ -81,6 +89,14 @@ record AuditRecord(
    *     missing
    */
   record Loss(Instant noticedAt, List<String> keys) {}
+
+  /**
+   * A spare key that an audit has seen.
+   *
+   * @param sha256 its hash when an audit first read it
+   * @param missingSince when an audit first missed it
+   */
+  record AuditedSpareKey(String key, String sha256, Optional<Instant> missingSince) {}
 
   String toJson() {
     JsonObject json = RecordJson.tree(this);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -39,6 +40,7 @@ final class ReadBack {
   private final SnapshotCatalog catalog;
   private final StoredSnapshotCheck reader;
   private final List<String> keys = new ArrayList<>();
+  private final Map<SnapshotName, SealEntries> seals = new HashMap<>();
   private double slowestMillisPerByte;
   private int postponed;
 
@@ -66,6 +68,11 @@ final class ReadBack {
   /** Returns the keys of the snapshots that were read. */
   List<String> keys() {
     return keys;
+  }
+
+  /** Returns what a snapshot shows of its seal, if it was read and is intact. */
+  Optional<SealEntries> seal(SnapshotName name) {
+    return Optional.ofNullable(seals.get(name));
   }
 
   /** Returns how many snapshots were left to the next audit, because the time was over. */
@@ -135,8 +142,9 @@ final class ReadBack {
       // The snapshot expired during the audit.
       return Optional.empty();
     }
+    SealEntries.Collector seal = new SealEntries.Collector();
     List<String> defects =
-        reader.check(name, version.get()).problems().stream()
+        reader.check(name, version.get(), seal).problems().stream()
             .filter(problem -> !problem.equals(StoredSnapshotCheck.MISSING_RECEIPT))
             .toList();
     if (!defects.isEmpty()) {
@@ -144,6 +152,7 @@ final class ReadBack {
           "The snapshot is damaged or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
               .formatted(String.join("; ", defects), version.get().bucket(), name.key()));
     }
+    seals.put(name, seal.result());
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
             "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/configuration.md).")

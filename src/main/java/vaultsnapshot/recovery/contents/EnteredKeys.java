@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The unseal keys that the user entered for a snapshot. One can be wrong, and nothing shows which,
- * so {@link #open} tries all combinations.
+ * The unseal or recovery keys that the user entered. One can be wrong, and nothing shows which, so
+ * {@link #open} tries all combinations.
  */
 public final class EnteredKeys implements AutoCloseable {
   /** With more keys, trying all combinations would take too long. */
@@ -18,18 +18,35 @@ public final class EnteredKeys implements AutoCloseable {
   /** No other form of a key is this long. */
   private static final int MIN_PGP_BYTES = 120;
 
-  private final SealedSnapshot snapshot;
-  private final int required;
+  private final String keyName;
+  private final List<Integer> thresholds;
 
   /** Whether a key in the server's configuration unseals the cluster. */
   private final boolean isStatic;
 
   private final List<byte[]> keys = new ArrayList<>();
 
-  public EnteredKeys(SealedSnapshot snapshot) throws IOException {
-    this.snapshot = snapshot;
-    this.isStatic = snapshot.seal().isStatic();
-    this.required = isStatic ? 1 : snapshot.requiredUnsealKeys();
+  /** Uses keys, and doesn't keep them. */
+  @FunctionalInterface
+  public interface Opener<T> {
+    /** Throws {@link WrongKeyException} if they are wrong. */
+    T open(List<byte[]> keys) throws IOException;
+  }
+
+  /**
+   * @param keyName such as {@code unseal key}
+   * @param thresholds the numbers of keys that can be enough, in ascending order; none for the
+   *     single key of a static seal
+   */
+  public EnteredKeys(String keyName, List<Integer> thresholds) {
+    this.keyName = keyName;
+    this.isStatic = thresholds.isEmpty();
+    this.thresholds = isStatic ? List.of(1) : thresholds;
+  }
+
+  /** Returns "unseal key" or "recovery key". */
+  public String kind() {
+    return keyName.endsWith("recovery key") ? "recovery key" : "unseal key";
   }
 
   /** Adds the keys in this line and erases it. Returns why it contains no new one, if so. */
@@ -47,14 +64,19 @@ public final class EnteredKeys implements AutoCloseable {
     }
     Optional<String> problem = Optional.of(describeProblem(found, decoded));
     Arrays.fill(decoded, (byte) 0);
-    // Only the single key of a cluster has no x coordinate at its end.
-    found.removeIf(key -> key.length != (required == 1 ? 32 : 33));
+
+    found.removeIf(key -> thresholds.stream().noneMatch(count -> key.length == length(count)));
     found.removeIf(key -> keys.stream().anyMatch(known -> Arrays.equals(known, key)));
     keys.addAll(found);
-    while (keys.size() > Math.max(MAX_KEYS, required)) {
+    while (keys.size() > Math.max(MAX_KEYS, thresholds.getLast())) {
       Arrays.fill(keys.removeFirst(), (byte) 0);
     }
     return found.isEmpty() ? problem : Optional.empty();
+  }
+
+  /** Only the single key of a cluster has no x coordinate at its end. */
+  private static int length(int threshold) {
+    return threshold == 1 ? 32 : 33;
   }
 
   /** Decodes the base64 after a name such as {@code unseal-key:}. */
@@ -80,7 +102,7 @@ public final class EnteredKeys implements AutoCloseable {
     if (!found.isEmpty()) {
       return isStatic
           ? "It is a recovery key, which can't open a snapshot. Enter the key in the server's configuration."
-          : "It belongs to a cluster with another number of unseal keys.";
+          : "It belongs to a cluster with another number of %ss.".formatted(kind());
     }
     return decoded.length > MIN_PGP_BYTES
         ? "It is too long. If it is encrypted with PGP, decrypt its base64 form with 'base64 -d | gpg -d'."
@@ -100,49 +122,69 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Returns the name of the next key, such as "unseal key 2 of 3". */
-  public String next(String keyName) {
+  public String next() {
     if (isStatic) {
-      return keyName.replace("unseal key", "static seal key");
+      return keyName;
     }
-    return keys.size() < required
-        ? "%s %d of %d".formatted(keyName, keys.size() + 1, required)
-        : keyName.startsWith("the ") ? "another of %ss".formatted(keyName) : "another " + keyName;
+    return thresholds.stream()
+        .filter(required -> required > keys.size())
+        .findFirst()
+        .map(required -> "%s %d of %d".formatted(keyName, keys.size() + 1, required))
+        .orElse(
+            keyName.startsWith("the ")
+                ? "another of %ss".formatted(keyName)
+                : "another " + keyName);
   }
 
+  /** Returns whether {@link #open} has something to try. */
   public boolean areEnough() {
-    return keys.size() >= required;
+    return thresholds.stream().anyMatch(required -> fitting(required).size() >= required);
+  }
+
+  /** Returns whether the keys can be right, but too few. */
+  public boolean mayNeedMore() {
+    return keys.size() < thresholds.getLast();
+  }
+
+  private List<byte[]> fitting(int threshold) {
+    return keys.stream().filter(key -> key.length == length(threshold)).toList();
   }
 
   /**
-   * Decrypts the snapshot. The caller closes the result.
+   * Returns the result for the first combination of the keys that is right.
    *
-   * @throws WrongKeyException if no combination of the keys opens it
+   * @throws WrongKeyException if there is none
    */
-  public OpenSnapshot open() throws IOException {
-    try {
-      return open(List.of(), 0);
-    } catch (WrongKeyException wrong) {
-      throw isStatic
-          ? new WrongKeyException(
-              "This key doesn't open the snapshot. Enter the key that was in the server's configuration at that time, not a recovery key.")
-          : wrong;
-    }
-  }
-
-  /** Tries all combinations that begin with {@code chosen} and continue with later keys. */
-  private OpenSnapshot open(List<byte[]> chosen, int next) throws IOException {
-    if (chosen.size() == required) {
-      return snapshot.unseal(chosen);
-    }
-    int last = keys.size() - required + chosen.size();
-    for (int i = next; i < last; i++) {
+  public <T> T open(Opener<T> opener) throws IOException {
+    WrongKeyException failure = new WrongKeyException("Enter more keys.");
+    for (int required : thresholds) {
       try {
-        return open(with(chosen, keys.get(i)), i + 1);
-      } catch (WrongKeyException otherCombination) {
-        // The next combination follows.
+        if (fitting(required).size() >= required) {
+          return open(opener, List.of(), fitting(required), required);
+        }
+      } catch (WrongKeyException wrong) {
+        failure = wrong;
       }
     }
-    return open(with(chosen, keys.get(last)), last + 1);
+    throw failure;
+  }
+
+  /** Tries all combinations of {@code chosen} with {@code missing} keys of {@code rest}. */
+  private static <T> T open(Opener<T> opener, List<byte[]> chosen, List<byte[]> rest, int missing)
+      throws IOException {
+    if (missing == 0) {
+      return opener.open(chosen);
+    }
+    for (int i = 0; true; i++) {
+      try {
+        return open(
+            opener, with(chosen, rest.get(i)), rest.subList(i + 1, rest.size()), missing - 1);
+      } catch (WrongKeyException wrong) {
+        if (i == rest.size() - missing) {
+          throw wrong;
+        }
+      }
+    }
   }
 
   private static List<byte[]> with(List<byte[]> chosen, byte[] key) {

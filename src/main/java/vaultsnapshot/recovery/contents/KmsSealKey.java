@@ -5,12 +5,20 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.KmsClientBuilder;
+import software.amazon.awssdk.services.kms.model.DisabledException;
+import software.amazon.awssdk.services.kms.model.IncorrectKeyException;
+import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
+import software.amazon.awssdk.services.kms.model.KmsInvalidStateException;
+import software.amazon.awssdk.services.kms.model.NotFoundException;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * Decrypts with the AWS KMS key of a cluster that has auto-unseal.
@@ -38,15 +46,35 @@ public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper
     }
     try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
       return decrypt(kms, keyArn, wrappedKey);
+    } catch (InvalidCiphertextException | IncorrectKeyException notOfThisKey) {
+      throw new DamagedArchiveException(
+          "it names the KMS key %s, but that key didn't encrypt it. Use another snapshot."
+              .formatted(Printable.line(keyArn)));
     } catch (SdkException failure) {
       throw new UnavailableKeyException(
-          "AWS KMS didn't decrypt the snapshot's key: %s. Check that your AWS credentials allow kms:Decrypt on %s%s"
-              .formatted(
-                  failure.getMessage(),
-                  keyArn,
-                  keyArn.contains(":key/mrk-") ? ", or set AWS_REGION to a replica's Region" : ""),
+          Printable.line(
+              "AWS KMS didn't decrypt: %s. %s%s."
+                  .formatted(
+                      failure.getMessage(),
+                      advice(failure, keyArn),
+                      keyArn.contains(":key/mrk-")
+                          ? ", or set AWS_REGION to a replica's Region"
+                          : "")),
           failure);
     }
+  }
+
+  private static String advice(SdkException failure, String keyArn) {
+    return switch (failure) {
+      case DisabledException _ -> "If you can, enable the key " + keyArn;
+      case KmsInvalidStateException _ ->
+          "If you can, cancel the deletion of " + keyArn + " and enable it";
+      case NotFoundException _ -> "Check whether " + keyArn + " was deleted";
+      case SdkClientException _ ->
+          "Check that you can reach KMS, and that your AWS credentials allow kms:Decrypt on "
+              + keyArn;
+      default -> "Check that your AWS credentials allow kms:Decrypt on " + keyArn;
+    };
   }
 
   private static KmsClientBuilder client() {

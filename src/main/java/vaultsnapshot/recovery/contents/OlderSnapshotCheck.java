@@ -30,12 +30,24 @@ record OlderSnapshotCheck(
    */
   boolean isAuthentic() throws IOException {
     SealedChecksums checksums = older.checksums();
-    if (checksums.areSealedWith(present.sealKey()) || isSealedWithItsOwnShamirKey()) {
+    // After the rotation of a static key, the user has entered two.
+    if (checksums.areSealedWith(present.sealKey())
+        || present.unsealKeys().stream().anyMatch(checksums::areSealedWith)
+        || isSealedWithItsOwnShamirKey()) {
       return true;
     }
     Seal ofRootKey = older.seal();
     Seal ofChecksums = older.sealOfChecksums();
-    if (checksums.message().hasWrappedKey() && isPresent(ofChecksums)) {
+    if (checksums.message().needsService() && isPresent(ofChecksums)) {
+      // A transit message doesn't name its key, and another key is no sign of a change.
+      if (checksums.message().isTransit() && !older.rootKeyMessage().isOpenedBy(external)) {
+        throw new UnavailableKeyException(
+            "Its transit key isn't the cluster's present one. Add its name to VAULT_TRANSIT_SEAL_KEY_NAME, after a comma.");
+      }
+      checksums.check(external);
+      return true;
+    }
+    if (ofChecksums.isStatic() && older.staticKeyIds().size() > 1 && !isPresent(ofChecksums)) {
       checksums.check(external);
       return true;
     }
@@ -71,7 +83,7 @@ record OlderSnapshotCheck(
 
   /** A forger can own a KMS key too, but only one of the cluster leads to the cluster's keyring. */
   private boolean isSealedWithFormerKey() throws IOException {
-    if (!older.checksums().message().hasWrappedKey()) {
+    if (!older.checksums().message().needsService()) {
       return false;
     }
     try (OpenSnapshot byItself = older.unseal(external)) {
@@ -80,7 +92,8 @@ record OlderSnapshotCheck(
       }
       return true;
     } catch (WrongKeyException notItsKey) {
-      throw SealedChecksums.changed();
+      // A transit message doesn't name its key, so the user can have named another one.
+      return false;
     } catch (UnavailableKeyException deletedOrDenied) {
       return false;
     }

@@ -19,7 +19,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
  * @param entries the entries that describe the cluster and its seal, as they are stored
  * @param rootKeys the content of the entry {@value SealedSnapshot#ROOT_KEY}
  * @param rootKeyMessage that entry's message, which the seal encrypted
- * @param sealKey the AES key of that message
+ * @param sealKey the AES key of that message; empty with a transit seal or a spare key
  * @param unsealKeys the keys that the user entered; none with KMS
  * @param unwrapper the seal's key, for other messages that contain an encrypted AES key
  * @param seals the seal of the root key, and that of the checksums
@@ -55,6 +55,14 @@ public record OpenSnapshot(
         unwrapper,
         seals,
         isAuthentic);
+  }
+
+  /** Encrypts as the cluster's seal does. A spare key can't do that. */
+  public byte[] seal(byte[] content) throws IOException {
+    if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
+      throw new UnavailableKeyException("This needs the KMS key. A spare key can only read.");
+    }
+    return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
   }
 
   /** Returns all secrets engines and login methods. */

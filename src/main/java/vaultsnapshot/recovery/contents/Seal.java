@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.contents;
 
 import java.nio.ByteBuffer;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * The seal of a cluster, which encrypts the cluster's own keys. {@link SealServices} says how to
@@ -23,8 +25,18 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
   }
 
   /** Returns whether the key is in the server's configuration. */
-  boolean isStatic() {
+  public boolean isStatic() {
     return type.equals("static");
+  }
+
+  /** Returns whether the key is in AWS KMS. Only such a seal can have a spare key. */
+  public boolean isKms() {
+    return type.equals("awskms");
+  }
+
+  /** Names the key for people. Some seals store only its version. */
+  public String keyName() {
+    return stableKeyId().isEmpty() ? "that the snapshot's cluster had" : Printable.line(keyId);
   }
 
   /** Returns whether people enter the key that opens a snapshot. Otherwise a service has it. */
@@ -50,8 +62,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   private String stableKeyId() {
     return switch (type) {
-      // The ARNs of a multi-Region key's replicas differ only in the Region.
-      case "awskms" -> keyId.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
+      case "awskms" -> SealEntries.withoutReplicaRegion(keyId);
       case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
       case "static" -> keyId;
       // Other seals store only the key's version, which changes with each rotation.

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** Provides the AES keys that the cluster's seal encrypts with. */
 @FunctionalInterface
@@ -12,6 +13,25 @@ public interface SealKeyUnwrapper {
    * @param wrappedKey the encrypted AES key; empty for seals that have only one key
    */
   byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
+
+  /**
+   * Returns a message's content, or nothing if the key is wrong. Seals that use no AES key replace
+   * this and {@link #encrypt}.
+   *
+   * @param key what {@link #unwrap} returned for the message
+   */
+  default Optional<byte[]> decrypt(SealedMessage message, byte[] key) throws IOException {
+    return message.decrypt(key);
+  }
+
+  /**
+   * Returns a message with other content that the same seal opens.
+   *
+   * @param key what {@link #unwrap} returned for {@code like}
+   */
+  default SealedMessage encrypt(SealedMessage like, byte[] content, byte[] key) throws IOException {
+    return like.withContent(content, key);
+  }
 
   /** Creates the key of a Shamir or static seal, which has only one. */
   static SealKeyUnwrapper of(byte[] key) {

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,18 +16,16 @@ record SealedChecksums(byte[] plain, SealedMessage message) {
 
   /** Returns whether an owner of this AES key wrote the archive. */
   boolean areSealedWith(byte[] key) {
-    return message.decrypt(key).map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
+    return equal(message.decrypt(key));
+  }
+
+  private boolean equal(Optional<byte[]> decrypted) {
+    return decrypted.map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
   }
 
   /** Fails unless an owner of the seal's key wrote the archive. */
   void check(SealKeyUnwrapper sealKey) throws IOException {
-    if (!message.isWellFormed()) {
-      throw changed();
-    }
-    byte[] key = message.unwrapKey(sealKey);
-    boolean intact = areSealedWith(key);
-    Arrays.fill(key, (byte) 0);
-    if (!intact) {
+    if (!equal(message.open(sealKey))) {
       throw changed();
     }
   }

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +34,30 @@ public record SealedMessage(byte[] bytes) {
 
   /** Returns whether the message has an AES key of its own, which a service must decrypt. */
   boolean hasWrappedKey() {
+    return isWellFormed() && wrappedKey().length > 0;
+  }
+
+  /** Returns whether a transit engine encrypted the content, which is then a text. */
+  boolean isTransit() {
     return isWellFormed()
-        && ProtobufMessage.parse(bytes).message(KEY_INFORMATION).bytes(5).length > 0;
+        && new String(ciphertext(), StandardCharsets.ISO_8859_1).matches("vault:v\\d+:[!-~]+");
+  }
+
+  /** Returns whether only a service outside the cluster can decrypt the message. */
+  boolean needsService() {
+    return hasWrappedKey() || isTransit();
+  }
+
+  byte[] wrappedKey() {
+    return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).bytes(5);
+  }
+
+  byte[] ciphertext() {
+    return ProtobufMessage.parse(bytes).bytes(CIPHERTEXT);
+  }
+
+  SealedMessage withCiphertext(byte[] ciphertext) {
+    return new SealedMessage(ProtobufMessage.replace(bytes, Map.of(CIPHERTEXT, ciphertext)));
   }
 
   /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
@@ -44,8 +67,26 @@ public record SealedMessage(byte[] bytes) {
 
   /** Returns the AES key of this message. The caller overwrites it after use. */
   byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
-    ProtobufMessage keyInformation = ProtobufMessage.parse(bytes).message(KEY_INFORMATION);
-    return sealKey.unwrap(keyId(), keyInformation.bytes(5));
+    return sealKey.unwrap(keyId(), wrappedKey());
+  }
+
+  /** Returns the content, or nothing if the seal's key is another one. */
+  Optional<byte[]> open(SealKeyUnwrapper sealKey) throws IOException {
+    if (!isWellFormed()) {
+      return Optional.empty();
+    }
+    byte[] key = unwrapKey(sealKey);
+    try {
+      return sealKey.decrypt(this, key);
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  boolean isOpenedBy(SealKeyUnwrapper sealKey) throws IOException {
+    Optional<byte[]> content = open(sealKey);
+    content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
+    return content.isPresent();
   }
 
   /** Returns the content, or nothing if the key is wrong. */

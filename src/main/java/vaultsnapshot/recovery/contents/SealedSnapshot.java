@@ -13,13 +13,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
 
 /** Decrypts a snapshot. Verify its archive first. */
 public final class SealedSnapshot {
   static final String SEAL_CONFIG = "core/seal-config";
-  public static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
+  public static final String ROOT_KEY = SealEntries.ROOT_KEY;
   public static final String OTHER_CLUSTER =
       "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.";
 
@@ -44,14 +47,29 @@ public final class SealedSnapshot {
   private record SealConfig(
       String type, @SerializedName("secret_threshold") Optional<Integer> threshold) {}
 
+  /**
+   * Where a snapshot comes from.
+   *
+   * @param location a path or address
+   * @param storedAt when S3 stored it, if it comes from there
+   */
+  public record Source(String location, Optional<Instant> storedAt) {}
+
   private final Archive archive;
+  private final Source source;
   private final Instant takenAt;
   private final SortedMap<String, byte[]> entries = new TreeMap<>();
   private final SealedChecksums checksums;
 
-  /** Reads the entries that are needed to decrypt the others. */
+  /** Reads a snapshot that has no name, such as a fresh one of a running cluster. */
   public SealedSnapshot(Archive archive) throws IOException {
+    this(archive, new Source("of the running cluster", Optional.empty()));
+  }
+
+  /** Reads the entries that are needed to decrypt the others. */
+  public SealedSnapshot(Archive archive, Source source) throws IOException {
     this.archive = archive;
+    this.source = source;
     try (EntryReader reader = new EntryReader(archive.open())) {
       takenAt = reader.archive().time();
       long bytes = 0;
@@ -87,6 +105,14 @@ public final class SealedSnapshot {
     return archive;
   }
 
+  public Source source() {
+    return source;
+  }
+
+  public String location() {
+    return source.location();
+  }
+
   /** Returns when the server began to write the archive, rounded to seconds. */
   public Instant takenAt() {
     return takenAt;
@@ -112,7 +138,7 @@ public final class SealedSnapshot {
   }
 
   /** Clusters from before Vault 1.3 store no root key until their first rekey. */
-  private SealedMessage rootKeyMessage() {
+  SealedMessage rootKeyMessage() {
     return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
   }
 
@@ -125,10 +151,37 @@ public final class SealedSnapshot {
   }
 
   /**
+   * Returns the IDs of the keys that a static seal needs. After a rotation, OpenBao without
+   * recovery keys keeps the previous key for the root key, and seals the checksums with the current
+   * one.
+   */
+  public List<String> staticKeyIds() throws IOException {
+    return checksums.message().isWellFormed()
+        ? Stream.of(seal().keyId(), sealOfChecksums().keyId()).distinct().toList()
+        : List.of(seal().keyId());
+  }
+
+  /** Returns the one of {@code keys} that has this ID. */
+  public byte[] staticKey(String id, List<byte[]> keys) throws IOException {
+    SealedMessage message = id.equals(seal().keyId()) ? rootKeyMessage() : checksums.message();
+    for (byte[] key : keys) {
+      if (message.isOpenedBy(SealKeyUnwrapper.of(key))) {
+        return key;
+      }
+    }
+    throw new WrongKeyException(
+        "This key doesn't open the snapshot. Enter the key that had the ID '%s' in the server's configuration, not a recovery key."
+            .formatted(Printable.line(id)));
+  }
+
+  /**
    * Like {@link #unseal(SealKeyUnwrapper)}, with the keys of a Shamir or static seal. The opened
    * snapshot keeps a copy of them.
    */
   public OpenSnapshot unseal(List<byte[]> unsealKeys) throws IOException {
+    if (seal().isStatic()) {
+      return unseal((id, _) -> staticKey(id, unsealKeys).clone(), unsealKeys);
+    }
     byte[] combined = ShamirShares.combine(unsealKeys);
     try {
       return unseal(SealKeyUnwrapper.of(combined), unsealKeys);
@@ -155,12 +208,18 @@ public final class SealedSnapshot {
           "This snapshot comes from Vault Enterprise, whose snapshots can't be read.");
     }
     byte[] key = message.unwrapKey(sealKey);
-    byte[] content =
-        message
-            .decrypt(key)
-            .orElseThrow(() ->
-                new WrongKeyException(
-                    "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them."));
+    Optional<byte[]> decrypted = sealKey.decrypt(message, key);
+    if (decrypted.isEmpty() && message.hasWrappedKey()) {
+      // The service has confirmed that it is the right key.
+      throw SealedChecksums.changed();
+    }
+    if (decrypted.isEmpty()) {
+      throw new WrongKeyException(
+          message.isTransit()
+              ? "This isn't its key. Use the key that its cluster had when the snapshot was taken."
+              : "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them.");
+    }
+    byte[] content = decrypted.get();
     checksums.check(sealKey);
     // The root keys are a JSON array with one base64 string.
     byte[] rootKeys =
@@ -176,13 +235,33 @@ public final class SealedSnapshot {
           message,
           key,
           unsealKeys.stream().map(byte[]::clone).toList(),
-          sealKey,
+          // The caller erases the keys that the user entered.
+          unsealKeys.isEmpty() ? sealKey : SealKeyUnwrapper.unavailable(),
           List.of(seal(), sealOfChecksums()),
           // Anybody can seal checksums with a KMS key of their own.
           !checksums.message().hasWrappedKey() || seal().hasKeyOf(sealOfChecksums()));
     } finally {
       Arrays.fill(rootKey, (byte) 0);
     }
+  }
+
+  /** Decrypts the keyring without the seal, and so without checking the sealed checksums. */
+  OpenSnapshot unsealWithRootKey(byte[] rootKey) throws IOException {
+    Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
+    byte[] text = Base64.getEncoder().encode(rootKey);
+    byte[] rootKeys = jsonArray(text);
+    Arrays.fill(text, (byte) 0);
+    return new OpenSnapshot(
+        archive,
+        entries,
+        keyring,
+        rootKeys,
+        rootKeyMessage(),
+        new byte[0],
+        List.of(),
+        SealKeyUnwrapper.unavailable(),
+        List.of(seal(), sealOfChecksums()),
+        false);
   }
 
   /** Like {@link #unsealWith(OpenSnapshot, SealKeyUnwrapper)}, with the seal of {@code newer}. */
@@ -211,7 +290,7 @@ public final class SealedSnapshot {
   }
 
   /** Uses no parser, whose texts couldn't be erased. */
-  private static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
+  static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
     try {
       return Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
     } catch (IllegalArgumentException otherForm) {

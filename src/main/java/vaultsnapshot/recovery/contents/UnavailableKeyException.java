@@ -4,11 +4,11 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The seal's key is disabled, deleted, denied or out of reach. The snapshot may be intact. */
 public final class UnavailableKeyException extends ExplainedException {
-  UnavailableKeyException(String message) {
+  public UnavailableKeyException(String message) {
     super(message);
   }
 
-  UnavailableKeyException(String message, Throwable cause) {
+  public UnavailableKeyException(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -36,7 +36,9 @@ public final class DailyAudit {
         Audit.candidates(folder.snapshots(), previous).stream()
             .map(each -> each.audited().withTag(tags))
             .toList();
-    previous = Optional.of(new AuditRecord(now, snapshots, losses, List.of()));
+    previous =
+        Optional.of(
+            new AuditRecord(now, snapshots, losses, List.of(), List.of(), Optional.empty()));
     return problems.ids();
   }
 }

@@ -103,15 +103,29 @@ public final class LocalAws implements AutoCloseable {
 
   /** Returns the ARN of a KMS key. The first call with a name creates it. */
   public synchronized String kmsKey(String name) {
-    try (KmsClient kms =
-        KmsClient.builder()
-            .httpClient(http)
-            .endpointOverride(endpoint())
-            .region(Region.of(REGION))
-            .credentialsProvider(credentials())
-            .build()) {
+    try (KmsClient kms = kms()) {
       return kmsKeys.computeIfAbsent(name, _ -> kms.createKey().keyMetadata().arn());
     }
+  }
+
+  /** Disables or enables the KMS key with this name. */
+  public void setKmsKeyEnabled(String name, boolean enabled) {
+    try (KmsClient kms = kms()) {
+      if (enabled) {
+        kms.enableKey(key -> key.keyId(kmsKey(name)));
+      } else {
+        kms.disableKey(key -> key.keyId(kmsKey(name)));
+      }
+    }
+  }
+
+  private KmsClient kms() {
+    return KmsClient.builder()
+        .httpClient(http)
+        .endpointOverride(endpoint())
+        .region(Region.of(REGION))
+        .credentialsProvider(credentials())
+        .build();
   }
 
   /** Returns a Secrets Manager client. */

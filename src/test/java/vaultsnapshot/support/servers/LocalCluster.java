@@ -63,6 +63,11 @@ public final class LocalCluster implements AutoCloseable {
     return start(product, count, _ -> {}, keys);
   }
 
+  /** Starts one node of OpenBao with a static key. Unlike Vault, it needs no recovery keys. */
+  public static LocalCluster startWithoutRecoveryKeys(String key) {
+    return start(Product.OPENBAO, 1, _ -> {}, false, key);
+  }
+
   /** Starts a cluster whose nodes all report this address as their own ({@code api_addr}). */
   public static LocalCluster startAdvertising(URI address, int count) {
     return start(count, node -> node.addProperty("api_addr", address.toString()));
@@ -80,6 +85,15 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts a cluster of this product, with changes to the configuration of each node. */
   public static LocalCluster start(
       Product product, int count, Consumer<JsonObject> changes, String... keys) {
+    return start(product, count, changes, true, keys);
+  }
+
+  private static LocalCluster start(
+      Product product,
+      int count,
+      Consumer<JsonObject> changes,
+      boolean withShares,
+      String... keys) {
     Path program = product.program();
     WorkFolder folder = WorkFolder.temporary("cluster");
     LocalCa ca = new LocalCa();
@@ -98,7 +112,7 @@ public final class LocalCluster implements AutoCloseable {
                 raftTiming(count).andThen(changes),
                 keys));
       }
-      ClusterKeys unsealKeys = initialize(nodes.getFirst(), keys.length > 0);
+      ClusterKeys unsealKeys = initialize(nodes.getFirst(), keys.length > 0, withShares);
       LocalCluster cluster = new LocalCluster(program, ca, folder, nodes, unsealKeys);
       nodes.stream().skip(1).forEach(node -> cluster.join(node, nodes.getFirst()));
       cluster.awaitVoters(count);
@@ -208,17 +222,19 @@ public final class LocalCluster implements AutoCloseable {
     folder.close();
   }
 
-  private static ClusterKeys initialize(LocalNode first, boolean autoUnseal) {
+  private static ClusterKeys initialize(LocalNode first, boolean autoUnseal, boolean withShares) {
     first.start();
     JsonObject body = new JsonObject();
-    body.addProperty(autoUnseal ? "recovery_shares" : "secret_shares", KEYS);
-    body.addProperty(autoUnseal ? "recovery_threshold" : "secret_threshold", KEY_THRESHOLD);
+    body.addProperty(autoUnseal ? "recovery_shares" : "secret_shares", withShares ? KEYS : 0);
+    body.addProperty(
+        autoUnseal ? "recovery_threshold" : "secret_threshold", withShares ? KEY_THRESHOLD : 0);
     BaoAnswer answer = first.api().put("sys/init", body);
     ClusterKeys keys =
         new ClusterKeys(
             answer.body().get("root_token").getAsString(),
             answer.strings("keys_base64"),
-            autoUnseal ? 0 : KEY_THRESHOLD);
+            autoUnseal ? 0 : KEY_THRESHOLD,
+            autoUnseal && withShares ? answer.strings("recovery_keys_base64") : List.of());
     first.unseal(keys);
     first.awaitUnsealed();
     promoteQuickly(first.api().withToken(keys.rootToken()));

@@ -82,12 +82,7 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       meta = json.toString();
     }
-    ArchiveWriter.write(
-        out,
-        meta,
-        stateBytes,
-        entries::writeTo,
-        sums -> target.rootKeyMessage().withContent(sums, target.sealKey()).bytes());
+    ArchiveWriter.write(out, meta, stateBytes, entries::writeTo, target::seal);
   }
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.SealedMessage;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.ServerVersion;
 
@@ -82,9 +81,7 @@ public final class SnapshotRewriter {
           "This cluster still has its unseal keys from before Vault 1.3. Run 'vault operator rekey', and try again.");
     }
     SEAL.forEach(key -> changes.replace(key, Optional.ofNullable(target.entries().get(key))));
-    SealedMessage rootKey =
-        target.rootKeyMessage().withContent(snapshot.rootKeys(), target.sealKey());
-    changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(rootKey.bytes()));
+    changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));
   }
 
   private void takeFromTarget(String key) throws IOException {

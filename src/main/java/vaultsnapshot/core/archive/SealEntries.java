@@ -1,0 +1,60 @@
+package vaultsnapshot.core.archive;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * What a snapshot shows of its cluster's seal without any key.
+ *
+ * @param rootKeySha256 the hash of the entry {@value #ROOT_KEY}; empty if there is none
+ * @param recoveryKeySha256 the hash of the entry {@value #RECOVERY_KEY}; empty if there is none
+ * @param kmsKeyArn the KMS key that the sealed checksums name; absent with other seals
+ */
+public record SealEntries(
+    String rootKeySha256, String recoveryKeySha256, Optional<String> kmsKeyArn) {
+  public static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
+  public static final String RECOVERY_KEY = "core/recovery-key";
+  public static final Pattern KMS_KEY =
+      Pattern.compile("arn:[a-z0-9-]+:kms:[a-z0-9-]+:\\d+:key/[A-Za-z0-9-]+");
+
+  /** The ARNs of a multi-Region key's replicas differ only in the Region. */
+  public static String withoutReplicaRegion(String arn) {
+    return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
+  }
+
+  /** Collects them while {@link ArchiveVerifier} reads an archive. */
+  public static final class Collector {
+    private static final byte[] ROOT_KEY_BYTES = ROOT_KEY.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RECOVERY_KEY_BYTES =
+        RECOVERY_KEY.getBytes(StandardCharsets.US_ASCII);
+
+    private String rootKey = "";
+    private String recoveryKey = "";
+    private Optional<String> kmsKeyArn = Optional.empty();
+
+    void addEntry(EntryStart entry) {
+      if (entry.hasKey(ROOT_KEY_BYTES)) {
+        rootKey = Sha256.hex(entry.value());
+      } else if (entry.hasKey(RECOVERY_KEY_BYTES)) {
+        recoveryKey = Sha256.hex(entry.value());
+      }
+    }
+
+    /** The message has the ARN as plain text. The byte after it is never a letter or a digit. */
+    void addSealedSums(byte[] message) {
+      kmsKeyArn =
+          KMS_KEY
+              .matcher(new String(message, StandardCharsets.ISO_8859_1))
+              .results()
+              .map(MatchResult::group)
+              .findFirst();
+    }
+
+    /** Returns them. They count only if the archive was intact. */
+    public SealEntries result() {
+      return new SealEntries(rootKey, recoveryKey, kmsKeyArn);
+    }
+  }
+}

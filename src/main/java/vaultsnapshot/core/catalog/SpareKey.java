@@ -1,0 +1,148 @@
+package vaultsnapshot.core.catalog;
+
+import com.google.gson.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * A cluster's root key, encrypted with its recovery keys. This record only reads and writes the
+ * file. docs/design.md describes the format, which every later release must be able to read.
+ *
+ * @param createdAt in ISO 8601. It stays a text, because its exact form is authenticated
+ * @param threshold how many recovery keys are needed
+ * @param kmsCiphertext something that the KMS key has encrypted, in base64. It tests whether KMS
+ *     really is unavailable
+ * @param rootKeyEntrySha256 the hash of the stored root key. A rekey changes it
+ * @param recoveryKeyEntrySha256 the hash of the stored recovery key. New recovery keys change it
+ * @param salt for the key that is derived from the recovery keys, in base64
+ * @param encryptedRootKey nonce, ciphertext and tag, in base64
+ */
+public record SpareKey(
+    String createdAt,
+    String kmsKeyArn,
+    String kmsCiphertext,
+    int threshold,
+    String rootKeyEntrySha256,
+    String recoveryKeyEntrySha256,
+    String salt,
+    String encryptedRootKey) {
+
+  /** Real files have less than 1 KiB. */
+  public static final int MAX_BYTES = 32 << 10;
+
+  /** Names the format and its version in everything that is derived or authenticated. */
+  public static final String LABEL = "vault-snapshot spare key 1";
+
+  private static final String VERSION_FIELD = "spareKeyVersion";
+  private static final long VERSION = 1;
+  private static final String BASE64 = "[A-Za-z0-9+/]+={0,2}";
+  private static final String SHA256 = "[0-9a-f]{64}";
+
+  /**
+   * Reads a file's text.
+   *
+   * @param name the file's path or address, for the error message
+   */
+  public static SpareKey fromJson(String name, String text) throws ExplainedException {
+    JsonObject json = Json.object(text).orElseGet(JsonObject::new);
+    Optional<Long> version = Json.wholeNumber(json, VERSION_FIELD);
+    if (version.isEmpty() || version.get() != VERSION) {
+      throw new ExplainedException(
+          Printable.line(name)
+              + (version.orElse(0L) > VERSION
+                  ? " is a spare key in a newer format. Use a newer version of vault-snapshot."
+                  : " isn't a spare key, or is incomplete. Use the file that 'vault-snapshot spare-key' wrote."));
+    }
+    Fields fields = new Fields(name, json);
+    return new SpareKey(
+        fields.text("createdAt", "[0-9TZ:.-]{20,30}"),
+        fields.text("kmsKeyArn", SealEntries.KMS_KEY.pattern()),
+        fields.base64("kmsCiphertext"),
+        Json.wholeNumber(json, "threshold")
+            .filter(keys -> keys >= 1 && keys <= 255)
+            .orElseThrow(() -> fields.damaged("threshold"))
+            .intValue(),
+        fields.text("rootKeyEntrySha256", SHA256),
+        fields.text("recoveryKeyEntrySha256", SHA256),
+        fields.base64("salt"),
+        fields.base64("encryptedRootKey"));
+  }
+
+  private record Fields(String name, JsonObject json) {
+    String text(String field, String pattern) throws ExplainedException {
+      return Json.text(json, field)
+          .filter(value -> value.matches(pattern))
+          .orElseThrow(() -> damaged(field));
+    }
+
+    /** Accepts only the one way to write the bytes, so that no change goes unnoticed. */
+    String base64(String field) throws ExplainedException {
+      String value = text(field, BASE64);
+      if (value.length() % 4 != 0
+          || !Base64.getEncoder().encodeToString(Base64.getDecoder().decode(value)).equals(value)) {
+        throw damaged(field);
+      }
+      return value;
+    }
+
+    /** A wrong file can contain secrets. */
+    @Override
+    public String toString() {
+      return name;
+    }
+
+    ExplainedException damaged(String field) {
+      return new ExplainedException(
+          "The spare key %s is damaged: its field '%s' is missing or invalid. Use another copy."
+              .formatted(Printable.line(name), field));
+    }
+  }
+
+  public String toJson() {
+    JsonObject json = Json.of(VERSION_FIELD, VERSION);
+    json.asMap().putAll(RecordJson.tree(this).asMap());
+    return RecordJson.print(json);
+  }
+
+  /**
+   * Returns the bytes that are authenticated with the root key. They don't depend on how the JSON
+   * is laid out, and no field can contain a line break.
+   */
+  public byte[] header() {
+    return String.join(
+            "\n",
+            LABEL,
+            createdAt,
+            kmsKeyArn,
+            kmsCiphertext,
+            Integer.toString(threshold),
+            rootKeyEntrySha256,
+            recoveryKeyEntrySha256,
+            salt)
+        .getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Returns whether this is its KMS key, or a replica of it. */
+  public boolean isFor(String arn) {
+    return SealEntries.withoutReplicaRegion(arn)
+        .equals(SealEntries.withoutReplicaRegion(kmsKeyArn));
+  }
+
+  public SpareKey withEncryptedRootKey(String encrypted) {
+    return new SpareKey(
+        createdAt,
+        kmsKeyArn,
+        kmsCiphertext,
+        threshold,
+        rootKeyEntrySha256,
+        recoveryKeyEntrySha256,
+        salt,
+        encrypted);
+  }
+}

@@ -1,0 +1,41 @@
+package vaultsnapshot.core.catalog;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+
+/** The spare keys in a cluster's folder. They never expire, because old snapshots need old ones. */
+public record SpareKeyFolder(Bucket bucket) {
+  /** Returns the folder's key. template.yaml keeps the functions from writing below it. */
+  public String prefix() {
+    return bucket.settings().keyPrefix() + "spare-keys/";
+  }
+
+  /** Returns the keys of the objects, oldest first. */
+  public List<String> list() throws BucketException, InterruptedException {
+    return bucket.firstKeys(prefix(), true).stream().filter(key -> key.endsWith(".json")).toList();
+  }
+
+  /** Returns an object's text, or nothing if it doesn't exist. */
+  public Optional<String> text(String key) throws BucketException, InterruptedException {
+    return bucket.text(key, SpareKey.MAX_BYTES);
+  }
+
+  /** Stores a spare key, and returns the object's key. */
+  public String add(SpareKey spare) throws BucketException, InterruptedException {
+    String json = spare.toJson();
+    // Two commands can run in the same second, and nothing may overwrite an object.
+    String key =
+        "%s%s-%.8s.json"
+            .formatted(
+                prefix(),
+                SnapshotName.stamp(Instant.parse(spare.createdAt())),
+                Sha256.hex(json.getBytes(StandardCharsets.UTF_8)));
+    bucket.put(key, json);
+    return key;
+  }
+}

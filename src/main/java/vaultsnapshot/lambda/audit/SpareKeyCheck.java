@@ -1,0 +1,140 @@
+package vaultsnapshot.lambda.audit;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.core.catalog.SpareKeyFolder;
+import vaultsnapshot.core.catalog.Tier;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
+
+/**
+ * Checks that the spare keys are as they were stored, and that one fits the newest snapshot. It
+ * compares hashes, and decrypts nothing.
+ */
+final class SpareKeyCheck {
+  /** People also delete a spare key on purpose, so the report must end some day. */
+  private static final Duration REPORT_LOSS = Duration.ofDays(30);
+
+  private static final String RUN = "Run 'vault-snapshot spare-key'";
+
+  private final SpareKeyFolder folder;
+  private final ProblemList problems;
+  private final Map<String, AuditedSpareKey> known = new TreeMap<>();
+  private final List<SpareKey> intact = new ArrayList<>();
+
+  SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> before, ProblemList problems) {
+    this.folder = new SpareKeyFolder(bucket);
+    this.problems = problems;
+    before.forEach(spare -> known.put(spare.key(), spare));
+  }
+
+  /** Returns what the next audit must know. */
+  List<AuditedSpareKey> known() {
+    return List.copyOf(known.values());
+  }
+
+  /** Reads each spare key that exists or existed. */
+  void checkObjects(Instant now) throws InterruptedException {
+    Set<String> keys = new TreeSet<>(known.keySet());
+    problems.check(folder.prefix(), () -> keys.addAll(folder.list()));
+    for (String key : keys) {
+      problems.check(key, () -> checkObject(key, now));
+    }
+  }
+
+  private void checkObject(String key, Instant now) throws IOException, InterruptedException {
+    Optional<AuditedSpareKey> before = Optional.ofNullable(known.get(key));
+    Optional<String> text = folder.text(key);
+    if (text.isEmpty()) {
+      before.ifPresent(spare -> reportLoss(spare, now));
+      return;
+    }
+    String sha256 = Sha256.hex(text.get().getBytes(StandardCharsets.UTF_8));
+    String expected = before.map(AuditedSpareKey::sha256).orElse(sha256);
+    known.put(key, new AuditedSpareKey(key, expected, Optional.empty()));
+    if (!sha256.equals(expected)) {
+      problems.add(key, "The spare key was changed after it was stored. " + bringBack(key));
+      return;
+    }
+    try {
+      intact.add(SpareKey.fromJson(key, text.get()));
+    } catch (ExplainedException unreadable) {
+      known.remove(key);
+      problems.add(key, unreadable.getMessage());
+    }
+    Bucket bucket = folder.bucket();
+    if (bucket.tags(key).containsKey(Tier.TAG)) {
+      problems.add(
+          key,
+          "The spare key has the tag '%s', so S3 will delete it. Run: aws s3api delete-object-tagging --bucket %s --key %s"
+              .formatted(Tier.TAG, bucket.settings().bucket(), shellKey(key)));
+    }
+    if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
+      problems.add(
+          key,
+          "S3 failed to copy the spare key to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/configuration.md).");
+    }
+  }
+
+  private void reportLoss(AuditedSpareKey spare, Instant now) {
+    Instant since = spare.missingSince().orElse(now);
+    if (since.plus(REPORT_LOSS).isBefore(now)) {
+      known.remove(spare.key());
+      return;
+    }
+    known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
+    problems.add(
+        spare.key(),
+        "The spare key is gone, so snapshots of its time may need the KMS key. The audit reports this for %d days. %s"
+            .formatted(REPORT_LOSS.toDays(), bringBack(spare.key())));
+  }
+
+  private String bringBack(String key) {
+    return "%s, and look for the earlier version: aws s3api list-object-versions --bucket %s --prefix %s"
+        .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
+  }
+
+  private String shellKey(String key) {
+    return Printable.shellWord(folder.bucket().settings().fullKey(key));
+  }
+
+  /** Reports if no spare key was made for the keys that the newest snapshot has. */
+  void checkFit(SealEntries newest) {
+    // A cluster that has left KMS needs none.
+    if (intact.isEmpty() || newest.kmsKeyArn().isEmpty()) {
+      return;
+    }
+    List<SpareKey> sameRootKey =
+        intact.stream()
+            .filter(spare -> spare.isFor(newest.kmsKeyArn().get()))
+            .filter(spare -> spare.rootKeyEntrySha256().equals(newest.rootKeySha256()))
+            .toList();
+    if (sameRootKey.isEmpty()) {
+      problems.add(
+          folder.prefix(),
+          "The spare keys may no longer open the newest snapshot, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s. Keep the older spare keys for the older snapshots."
+              .formatted(RUN));
+    } else if (sameRootKey.stream()
+        .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
+      problems.add(
+          folder.prefix(),
+          "The cluster's recovery keys may have changed, and the spare keys open only with the earlier ones. %s with the present keys."
+              .formatted(RUN));
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package vaultsnapshot.recovery.contents;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.core.errors.Problems;
+
+/**
+ * Opens a snapshot with a spare key instead of KMS.
+ *
+ * <p>That skips the check of the sealed checksums, so a forger would like to force it. But only the
+ * recovery keys can make a spare key, and it says which KMS key must be unavailable.
+ */
+public final class SpareKeys {
+  private final SealedSnapshot snapshot;
+  private final List<SpareKey> candidates;
+
+  /** Keeps those of {@code all} whose KMS key both sealed messages of the snapshot name. */
+  public SpareKeys(SealedSnapshot snapshot, List<SpareKey> all) throws IOException {
+    this.snapshot = snapshot;
+    Seal seal = snapshot.seal();
+    String ofChecksums = snapshot.sealOfChecksums().keyId();
+    this.candidates =
+        all.stream()
+            .filter(spare -> seal.isKms() && spare.isFor(seal.keyId()) && spare.isFor(ofChecksums))
+            .toList();
+  }
+
+  public boolean isEmpty() {
+    return candidates.isEmpty();
+  }
+
+  /** Returns how many recovery keys they need. The number can change with the keys. */
+  public List<Integer> thresholds() {
+    return candidates.stream().map(SpareKey::threshold).distinct().sorted().toList();
+  }
+
+  /**
+   * Returns whether KMS decrypts what a spare key has kept of the real cluster. The snapshot's own
+   * messages can't show that: KMS answers "access denied" for the ciphertext of a stranger's key.
+   */
+  public boolean kmsWorks(SealKeyUnwrapper kms) throws IOException {
+    Set<String> tried = new HashSet<>();
+    for (SpareKey spare : candidates) {
+      try {
+        if (tried.add(spare.kmsKeyArn() + " " + spare.kmsCiphertext())) {
+          byte[] ciphertext = Base64.getDecoder().decode(spare.kmsCiphertext());
+          Arrays.fill(kms.unwrap(spare.kmsKeyArn(), ciphertext), (byte) 0);
+          return true;
+        }
+      } catch (UnavailableKeyException | DamagedArchiveException notThisOne) {
+        // A changed spare key won't decrypt either.
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Tries each spare key. The caller closes the result.
+   *
+   * @param shares the recovery keys
+   * @throws WrongKeyException if they open no spare key that fits the snapshot
+   */
+  public OpenSnapshot unseal(List<byte[]> shares) throws IOException {
+    byte[] recoveryKey = ShamirShares.combine(shares);
+    boolean openedAny = false;
+    try {
+      for (SpareKey spare : candidates) {
+        Optional<byte[]> rootKey = SpareKeyCipher.decrypt(spare, recoveryKey);
+        try {
+          if (rootKey.isPresent()) {
+            openedAny = true;
+            return snapshot.unsealWithRootKey(rootKey.get());
+          }
+        } catch (DamagedArchiveException otherRootKey) {
+          if (spare.rootKeyEntrySha256().equals(Sha256.hex(snapshot.seal().rootKeyBytes()))) {
+            throw otherRootKey;
+          }
+        } finally {
+          rootKey.ifPresent(key -> Arrays.fill(key, (byte) 0));
+        }
+      }
+    } finally {
+      Arrays.fill(recoveryKey, (byte) 0);
+    }
+    throw new WrongKeyException(
+        openedAny
+            ? "These recovery keys are right, but their spare key has another root key than the snapshot. Use a snapshot from the time of a spare key: %s."
+                .formatted(times())
+            : "These recovery keys open no spare key. Check for typing errors, and use the keys that were valid when one was created: %s. If they are right, the spare key was changed."
+                .formatted(times()));
+  }
+
+  private String times() {
+    return Problems.firstOf(candidates.stream().map(SpareKey::createdAt).toList(), ", ");
+  }
+}

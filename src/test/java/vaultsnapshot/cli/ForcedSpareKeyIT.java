@@ -1,0 +1,48 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+
+/** KMS's answers decide whether a spare key may be used. No real KMS gives them on request. */
+final class ForcedSpareKeyIT {
+  private static final JsonObject RECORDED = OpenableSnapshots.json("awskms-keys.json");
+
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @CsvSource({
+    "AccessDeniedException, true, 0, Using a spare key",
+    "NotFoundException, true, 0, was deleted",
+    "InvalidCiphertextException, true, 1, that key didn't encrypt it",
+    // So KMS answers for sealed checksums that a stranger's key encrypted.
+    "AccessDeniedException, false, 1, KMS key works",
+  })
+  void onlyAKeyThatIsReallyUnavailableCounts(
+      String error, boolean always, int exitCode, String text) throws IOException {
+    try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+      String ofRootKey =
+          OpenableSnapshots.json("awskms-spare-key.json").get("kmsCiphertext").getAsString();
+      kms.refuse(ciphertext -> always || !ciphertext.equals(ofRootKey), error);
+      Result result =
+          new CommandLineProcess(folder, kms.environment())
+              .answer(
+                  Json.texts(RECORDED, "recovery_keys_base64"),
+                  "verify",
+                  OpenableSnapshots.file("awskms.snap").toAbsolutePath().toString(),
+                  "--decrypt",
+                  "--spare-key",
+                  OpenableSnapshots.file("awskms-spare-key.json").toAbsolutePath().toString());
+      assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
+      assertThat(result.err()).contains(text);
+    }
+  }
+}

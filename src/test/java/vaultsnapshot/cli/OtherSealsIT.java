@@ -1,0 +1,166 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+
+/** Clusters that another server unseals, and clusters whose static key was rotated. */
+final class OtherSealsIT {
+  private static final Map<String, String> SECRET = Map.of("password", "survives");
+  private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
+
+  @TempDir private Path folder;
+
+  @Test
+  void transitSnapshotsAreReadAndRestored() {
+    try (LocalCluster unsealer = LocalCluster.start(Product.OPENBAO, 1)) {
+      unsealer.admin().post("sys/mounts/team/seals", Json.of("type", "transit"));
+      unsealer.admin().post("team/seals/keys/old");
+      unsealer.admin().post("team/seals/keys/new");
+      Map<String, String> transit = new HashMap<>();
+      variables(unsealer)
+          .forEach((name, value) -> transit.put(name.replace("VAULT_", PREFIX), value));
+      transit.put(PREFIX + "MOUNT_PATH", "team/seals/");
+      String snapshot;
+      try (LocalCluster old = sealedBy(Product.VAULT, transit, "old")) {
+        new BaoSetup(old.admin()).kv("kv").write("db", SECRET);
+        snapshot = old.admin().snapshot(folder.resolve("old.snap")).toString();
+        new KvStore(old.admin(), "kv").write("other", SECRET);
+        unsealer.admin().post("team/seals/keys/old/rotate");
+        assertThat(succeed(cli(old, transit, "old").run("diff", snapshot)).out())
+            .contains("kv/other");
+      }
+      try (LocalCluster target = sealedBy(Product.OPENBAO, transit, "new")) {
+        errorsFitTheSeal(target, transit, snapshot);
+        succeed(cli(target, transit, "old,new").run(restore(snapshot)));
+        restart(target);
+        assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
+
+        unsealer.leader().kill();
+        String shamir = OpenableSnapshots.file("snapshot.snap").toString();
+        Result down =
+            cli(target, transit, "new").answer(OpenableSnapshots.shares(), restore(shamir));
+        assertThat(down.exitCode()).as(down.err()).isEqualTo(ExitCode.FAILED);
+        assertThat(down.err())
+            .contains("The running cluster couldn't send", "can use its seal")
+            .doesNotContain("damaged");
+        assertThat(cli(target, transit, "old").run("verify", snapshot, "--decrypt").err())
+            .contains("has the seal 'transit'", "(transit seal): no connection");
+      }
+    }
+  }
+
+  private void errorsFitTheSeal(LocalCluster target, Map<String, String> transit, String snapshot) {
+    Result wrongKey = cli(target, transit, "new").run("verify", snapshot, "--decrypt");
+    assertThat(wrongKey.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(wrongKey.err()).contains(snapshot + " has the seal 'transit'", "This isn't its key");
+
+    Map<String, String> denied = new HashMap<>(transit);
+    denied.put(PREFIX + "TOKEN", "expired-token");
+    assertThat(cli(target, denied, "old").run("verify", snapshot, "--decrypt").err())
+        .contains(PREFIX + "TOKEN may update team/seals/decrypt/old")
+        .doesNotContain("expired-token");
+
+    Result unset =
+        cli(target, Map.of(), "")
+            .answer(
+                OpenableSnapshots.shares(),
+                restore(OpenableSnapshots.file("snapshot.snap").toString()));
+    assertThat(unset.err())
+        .contains("The running cluster has the seal 'transit'", PREFIX + "ADDR isn't set")
+        .doesNotContain("The snapshot");
+  }
+
+  @Test
+  void eachStaticKeyIsAskedForByItsId() throws Exception {
+    try (LocalCluster cluster = LocalCluster.startWithoutRecoveryKeys("first")) {
+      new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
+      rotate(cluster, "second");
+      String snapshot = cluster.admin().snapshot(folder.resolve("rotated.snap")).toString();
+      CommandRunner cli = new CommandRunner(variables(cluster));
+
+      assertThat(
+              succeed(
+                      cli.answer(
+                          keys("first", "second"), "kv", "get", "--snapshot", snapshot, "kv/db"))
+                  .out())
+          .contains("survives");
+      assertThat(cli.answer(keys("first"), "verify", snapshot, "--decrypt").err())
+          .contains("Expected static seal key 'second'");
+      Result wrong = cli.answer(keys("first", "typo"), "verify", snapshot, "--decrypt");
+      assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(wrong.err())
+          .contains("the key that had the ID 'second'")
+          .doesNotContain("changed");
+      succeed(cli.answer(keys("first", "second"), "diff", snapshot));
+
+      rotate(cluster, "third");
+      succeed(cli.answer(keys("first", "third", "second"), "diff", snapshot));
+    }
+  }
+
+  private static void rotate(LocalCluster cluster, String key) {
+    cluster.leader().configure(List.of(), key, "first");
+    restart(cluster);
+  }
+
+  private static void restart(LocalCluster cluster) {
+    cluster.nodes().getFirst().kill();
+    cluster.startNode(cluster.nodes().getFirst());
+  }
+
+  private static List<String> keys(String... ids) {
+    return Stream.of(ids).map(LocalNode::sealKey).toList();
+  }
+
+  private static String[] restore(String snapshot) {
+    return new String[] {"restore", snapshot, "--move", "--no-backup", "--confirm", "127.0.0.1"};
+  }
+
+  private static LocalCluster sealedBy(Product product, Map<String, String> transit, String key) {
+    JsonObject seal =
+        Json.of(
+            "address", transit.get(PREFIX + "ADDR"),
+            "token", transit.get(PREFIX + "TOKEN"),
+            "tls_ca_cert", transit.get(PREFIX + "CACERT"),
+            "mount_path", transit.get(PREFIX + "MOUNT_PATH"),
+            "key_name", key);
+    return LocalCluster.start(product, 1, node -> node.add("seal", Json.of("transit", seal)), key);
+  }
+
+  private CommandRunner cli(LocalCluster cluster, Map<String, String> transit, String keys) {
+    Map<String, String> all = new HashMap<>(variables(cluster));
+    all.putAll(transit);
+    all.put(PREFIX + "KEY_NAME", keys);
+    return new CommandRunner(all);
+  }
+
+  private Map<String, String> variables(LocalCluster cluster) {
+    return Map.of(
+        "VAULT_ADDR", cluster.vaultAddress(),
+        "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
+        "VAULT_TOKEN", cluster.keys().rootToken());
+  }
+
+  private static Result succeed(Result result) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
+    return result;
+  }
+}

@@ -1,0 +1,205 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.lambda.audit.Audit;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+
+/** HashiCorp Vault loses its KMS key. The tests tell one story, because servers start slowly. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class SpareKeyIT {
+  private static final String KMS_KEY = "key-that-gets-lost";
+  private static final Map<String, String> SECRET = Map.of("password", "survives");
+  private static final LocalAws AWS = LocalAws.shared();
+  private static final String BUCKET = "spare-" + UUID.randomUUID();
+
+  @TempDir private static Path folder;
+  private static LocalCluster cluster;
+  private static CommandRunner cli;
+  private static List<String> recoveryKeys;
+  private static List<String> newRecoveryKeys;
+  private static String oldSnapshot;
+  private static String file;
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(Product.VAULT, 1, KMS_KEY);
+    recoveryKeys = cluster.keys().recoveryKeys().subList(1, 3);
+    new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
+    AWS.createBucket(BUCKET);
+    cli = cli(cluster);
+    file = folder.resolve("spare.json").toString();
+    oldSnapshot = cluster.admin().snapshot(folder.resolve("old.snap")).toString();
+    succeed(cli.run("snapshot", "--label", "a"));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  @Order(1)
+  void onlyTheRightRecoveryKeysCreateOne() throws Exception {
+    assertThat(cli.run("verify", "--decrypt", "--without-kms").err())
+        .contains("There is no spare key in s3://", "run 'vault-snapshot spare-key'");
+    Result wrong = cli.answer(OpenableSnapshots.shares(), "spare-key");
+    assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(wrong.out()).contains("Any 2 of the recovery keys", "can't take this back");
+    assertThat(wrong.err()).contains("These aren't the recovery keys");
+    assertThat(AWS.s3().listObjectsV2(list -> list.bucket(BUCKET)).contents()).hasSize(2);
+
+    assertThat(succeed(cli.answer(recoveryKeys, "spare-key")).out())
+        .contains("s3://" + BUCKET + "/prod/spare-keys/");
+    succeed(cli.answer(recoveryKeys, "spare-key", "--spare-key", file));
+    assertThat(cli.run("spare-key", "--spare-key", file).err()).contains("the file exists");
+
+    Result rehearsal = succeed(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms"));
+    assertThat(rehearsal.out()).contains("entries decrypted");
+    assertThat(rehearsal.err()).doesNotContain("Decrypting with KMS");
+    assertThat(succeed(cli.run("verify", "--decrypt")).err()).doesNotContain("spare key");
+    assertThat(auditOfSpareKeys()).isEmpty();
+  }
+
+  @Test
+  @Order(2)
+  void auditNoticesEachRekey() throws Exception {
+    cluster.admin().post("sys/rotate");
+    succeed(cli.run("snapshot", "--label", "b"));
+    assertThat(auditOfSpareKeys()).isEmpty();
+
+    newRecoveryKeys = rekey("sys/rekey-recovery-key", 3, recoveryKeys).strings("keys_base64");
+    succeed(cli.run("snapshot", "--label", "c"));
+    assertThat(auditOfSpareKeys()).singleElement().asString().contains("recovery keys may have");
+    succeed(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms"));
+
+    rekey("sys/rekey", 1, newRecoveryKeys);
+    succeed(cli.run("snapshot", "--label", "d"));
+    assertThat(auditOfSpareKeys()).singleElement().asString().contains("root key or KMS key");
+    assertThat(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms").err())
+        .contains("These recovery keys are right, but their spare key has another root key");
+
+    succeed(cli.answer(newRecoveryKeys, "spare-key"));
+    assertThat(auditOfSpareKeys()).isEmpty();
+  }
+
+  @Test
+  @Order(3)
+  void lostKeyIsNoDamage() {
+    AWS.setKmsKeyEnabled(KMS_KEY, false);
+
+    Result diff = cli.run("diff", "newest");
+    assertThat(diff.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(diff.err())
+        .contains("The running cluster couldn't send", "check that the cluster can use its seal");
+    assertThat(diff.err()).doesNotContain("damaged");
+    assertThat(cli.run("snapshot", "--label", "e").err()).contains("can use its seal");
+  }
+
+  @Test
+  @Order(4)
+  void commandsAskForTheRecoveryKeys() {
+    Result read = succeed(cli.answer(newRecoveryKeys, "kv", "get", "kv/db"));
+    assertThat(read.out()).contains("survives");
+    assertThat(read.err())
+        .contains("enable the key", "accidents but not forgery", "S3 stored this object at 20");
+    succeed(cli.answer(newRecoveryKeys, "usage"));
+    succeed(cli.answer(newRecoveryKeys, "diff", "newest", "newest"));
+
+    // The older spare key, with its own number of keys, opens the older snapshot.
+    succeed(cli.answer(recoveryKeys, "verify", oldSnapshot, "--decrypt"));
+    CommandRunner withoutBucket = new CommandRunner(Map.of());
+    assertThat(withoutBucket.run("usage", oldSnapshot).err())
+        .contains("The snapshot " + oldSnapshot + " has the seal 'awskms'", "--spare-key FILE");
+    succeed(withoutBucket.answer(recoveryKeys, "usage", oldSnapshot, "--spare-key", file));
+  }
+
+  @Test
+  @Order(5)
+  void clusterComesBackWithAnotherSeal() {
+    try (LocalCluster target = LocalCluster.start(Product.VAULT, 1, "new-key")) {
+      succeed(
+          cli(target)
+              .answer(
+                  newRecoveryKeys,
+                  "restore",
+                  "newest",
+                  "--move",
+                  "--no-backup",
+                  "--confirm",
+                  "127.0.0.1"));
+      target.leader().kill();
+      target.startNode(target.nodes().getFirst());
+      assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
+    }
+  }
+
+  private static BaoAnswer rekey(String path, int count, List<String> keys) {
+    BaoApi admin = cluster.admin();
+    JsonObject numbers = Json.of("secret_shares", count, "secret_threshold", count);
+    String nonce = admin.put(path + "/init", numbers).body().get("nonce").getAsString();
+    return keys.stream()
+        .map(key -> admin.put(path + "/update", Json.of("key", key, "nonce", nonce)))
+        .toList()
+        .getLast();
+  }
+
+  private static List<String> auditOfSpareKeys() throws Exception {
+    Map<String, String> variables =
+        Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "prod", "RETENTION_DAYS", "2,14,60,400");
+    StorageSettings settings = StorageSettings.read(new Environment(variables, new Problems()));
+    Bucket bucket = new Bucket(AWS.s3(), settings, Instant.now().plusSeconds(120));
+    Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), InstantSource.system());
+    return new Audit(new SnapshotCatalog(bucket), log, InstantSource.system())
+        .run().problems().stream()
+            .filter(problem -> problem.subject().contains("spare-keys/"))
+            .map(problem -> problem.message())
+            .toList();
+  }
+
+  private static Result succeed(Result result) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
+    return result;
+  }
+
+  private static CommandRunner cli(LocalCluster of) {
+    return new CommandRunner(
+        Map.of(
+            "SNAPSHOT_BUCKET", BUCKET,
+            "CLUSTER_NAME", "prod",
+            "VAULT_ADDR", of.vaultAddress(),
+            "VAULT_CACERT", of.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
+            "VAULT_TOKEN", of.keys().rootToken()));
+  }
+}

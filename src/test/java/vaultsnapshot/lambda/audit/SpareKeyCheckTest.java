@@ -1,0 +1,91 @@
+package vaultsnapshot.lambda.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.s3.FakeBucket;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+
+final class SpareKeyCheckTest {
+  private static final String KEY = "prod/spare-keys/first.json";
+  private static final Instant START = Instant.parse("2026-11-04T06:00:00Z");
+  private static final byte[] SPARE = OpenableSnapshots.read("awskms-spare-key.json");
+
+  @AutoClose private final FakeBucket bucket = new FakeBucket();
+  private int day;
+
+  @BeforeEach
+  void fill() throws Exception {
+    bucket.put("prod/20261101T000000Z.snap", OpenableSnapshots.read("awskms.snap"), Map.of());
+    bucket.put(KEY, SPARE, Map.of());
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void lostSpareKeyIsReportedUntilItIsBackOrAMonthIsOver() throws Exception {
+    bucket.remove(KEY);
+    assertThat(audit()).singleElement().asString().contains("is gone", "vault-snapshot spare-key");
+    assertThat(audit()).hasSize(1);
+    bucket.put(KEY, SPARE, Map.of());
+    assertThat(audit()).isEmpty();
+    bucket.remove(KEY);
+    assertThat(audit()).hasSize(1);
+    day += 29;
+    assertThat(audit()).hasSize(1);
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void changedSpareKeyStaysReported() throws Exception {
+    String changed = new String(SPARE, StandardCharsets.UTF_8).replaceFirst("\"20", "\"19");
+    bucket.put(KEY, changed.getBytes(StandardCharsets.UTF_8), Map.of());
+    assertThat(audit()).singleElement().asString().contains("was changed");
+    assertThat(audit()).hasSize(1);
+    bucket.put(KEY, SPARE, Map.of());
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void taggedUncopiedAndUnreadableOnesAreReported() throws Exception {
+    bucket.tag(KEY, Map.of("retention", "hourly"));
+    bucket.header(KEY, "x-amz-replication-status", "FAILED");
+    bucket.put("prod/spare-keys/second.json", new byte[] {'{'}, Map.of());
+    assertThat(String.join("\n", audit()))
+        .contains("delete-object-tagging", "failed to copy", "second.json isn't a spare key");
+  }
+
+  @Test
+  void misfitStaysReportedWhileTheNewestSnapshotCantBeRead() throws Exception {
+    bucket.put(
+        "prod/20261102T000000Z.snap", OpenableSnapshots.read("vault-1.15.3-awskms.snap"), Map.of());
+    assertThat(audit()).singleElement().asString().contains("may no longer open");
+    bucket.put("prod/20261103T000000Z.snap", new byte[] {1}, Map.of());
+    assertThat(audit()).hasSize(1);
+    // The cluster has moved to unseal keys.
+    bucket.put("prod/20261104T000000Z.snap", OpenableSnapshots.read("snapshot.snap"), Map.of());
+    assertThat(audit()).isEmpty();
+  }
+
+  /** Runs the next day's audit, and returns its problems with spare keys. */
+  private List<String> audit() throws Exception {
+    Instant now = START.plus(Duration.ofDays(day++));
+    Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
+    SnapshotCatalog catalog = bucket.catalog().until(Instant.parse("2100-01-01T00:00:00Z"));
+    return new Audit(catalog, log, () -> now)
+        .run().problems().stream()
+            .filter(problem -> problem.subject().contains("spare-keys/"))
+            .map(AuditReport.Problem::message)
+            .toList();
+  }
+}
