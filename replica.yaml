@@ -1,7 +1,7 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: A bucket for copies of Vault snapshots from another Region.
+Description: A bucket for copies of Vault snapshots from another Region or account.
 
-# Deploy this first, in the other Region. Then set its two outputs as parameters of template.yaml.
+# Deploy this first, in the other Region or account. Then set its two outputs as parameters of template.yaml.
 
 Parameters:
   RetentionDays:
@@ -28,8 +28,18 @@ Parameters:
       that deploys this stack. If you set none, IAM policies decide who may do this.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:iam::[0-9]{12}:(role|user)/[A-Za-z0-9_+=.@/*-]+(,arn:[a-z0-9-]+:iam::[0-9]{12}:(role|user)/[A-Za-z0-9_+=.@/*-]+)*)?$'
+  SourceRoleArn:
+    Type: String
+    Description: >-
+      Only if the main stack is in another account: its replication role, such as
+      arn:aws:iam::111122223333:role/vault-snapshot-ReplicationRole-*. The role needn't exist yet. Its name begins with
+      the first 34 characters of the stack's name.
+    Default: ""
+    AllowedPattern: '^(arn:[a-z0-9-]+:iam::[0-9]{12}:role/[A-Za-z0-9_+=.@/-]+[*]?)?$'
+    ConstraintDescription: "Use a role's ARN. Only its last character can be *."
 
 Conditions:
+  HasSourceAccount: !Not [!Equals [!Ref SourceRoleArn, ""]]
   LocksObjects: !Not [!Equals [!Ref ObjectLockMode, none]]
   HasAdministrators: !Not [!Equals [!Ref AdministratorArns, ""]]
 
@@ -91,6 +101,20 @@ Resources:
             Resource: [!GetAtt Bucket.Arn, !Sub "${Bucket.Arn}/*"]
             Condition:
               Bool: {aws:SecureTransport: "false"}
+          # A policy can't name a role as Principal before it exists. Without s3:ReplicateDelete, the role can't delete.
+          - !If
+            - HasSourceAccount
+            - Sid: SourceAccountAddsCopies
+              Effect: Allow
+              Principal:
+                AWS: !Sub
+                  - "arn:${AWS::Partition}:iam::${Account}:root"
+                  - Account: !Select [4, !Split [":", !Ref SourceRoleArn]]
+              Action: [s3:ReplicateObject, s3:ReplicateTags]
+              Resource: !Sub "${Bucket.Arn}/*"
+              Condition:
+                StringLike: {aws:PrincipalArn: !Ref SourceRoleArn}
+            - !Ref AWS::NoValue
           # This doesn't block replication, which uses s3:ReplicateObject and s3:ReplicateTags.
           - !If
             - HasAdministrators
@@ -137,6 +161,21 @@ Resources:
             Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:root"}
             Action: kms:*
             Resource: "*"
+          - !If
+            - HasSourceAccount
+            - Sid: SourceAccountEncryptsCopies
+              Effect: Allow
+              Principal:
+                AWS: !Sub
+                  - "arn:${AWS::Partition}:iam::${Account}:root"
+                  - Account: !Select [4, !Split [":", !Ref SourceRoleArn]]
+              # With a bucket key, S3 also decrypts. The role still can't read a copy.
+              Action: [kms:Encrypt, kms:GenerateDataKey, kms:Decrypt]
+              Resource: "*"
+              Condition:
+                StringLike: {aws:PrincipalArn: !Ref SourceRoleArn}
+                StringEquals: {kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"}
+            - !Ref AWS::NoValue
           - !If
             - HasAdministrators
             - Sid: OnlyAdministratorsDisableTheKey

@@ -119,7 +119,7 @@ Parameters:
     MaxValue: 36500
   ReplicaBucketArn:
     Type: String
-    Description: A versioned bucket in another Region, for copies of new snapshots. replica.yaml creates one.
+    Description: A versioned bucket in another Region or account, for copies of new snapshots. replica.yaml creates one.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:s3:::[a-z0-9][a-z0-9.-]{1,61}[a-z0-9])?$'
   ReplicaKeyArn:
@@ -443,7 +443,7 @@ Resources:
             - UsesKms
             - Effect: Allow
               # With a bucket key, S3 also decrypts.
-              Action: [kms:Encrypt, kms:Decrypt]
+              Action: [kms:Encrypt, kms:GenerateDataKey, kms:Decrypt]
               Resource: !Ref ReplicaKeyArn
               Condition:
                 StringLike: {kms:ViaService: s3.*.amazonaws.com}
@@ -484,6 +484,13 @@ Resources:
                 Action: [s3:PutObject, s3:AbortMultipartUpload]
                 Resource: !Sub
                   - "arn:${AWS::Partition}:s3:::${Name}/${ClusterName}/*"
+                  - Name: !If [CreatesBucket, !Ref Bucket, !Ref ExistingBucketName]
+              # A tag would let a spare key expire, and a forged one would silence the audit.
+              - Sid: LeaveSpareKeysAlone
+                Effect: Deny
+                Action: [s3:PutObject, s3:PutObjectTagging]
+                Resource: !Sub
+                  - "arn:${AWS::Partition}:s3:::${Name}/${ClusterName}/spare-keys/*"
                   - Name: !If [CreatesBucket, !Ref Bucket, !Ref ExistingBucketName]
               - Sid: LetOldSnapshotsExpire
                 Effect: Allow

@@ -25,7 +25,7 @@ public final class Template {
     return read("template.yaml");
   }
 
-  static Template read(String file) {
+  public static Template read(String file) {
     try (Reader yaml = Files.newBufferedReader(InstalledTools.projectFolder().resolve(file))) {
       Template template = new Template(TemplateYaml.read(yaml));
       template.copyGlobalsToFunctions();

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +68,20 @@ final class BucketPolicyTest {
     assertThat(audit.allow(decrypt.with("kms:EncryptionContext:aws:s3:arn", BUCKET))).isTrue();
     assertThat(audit.allow(decrypt.with("kms:EncryptionContext:aws:s3:arn", BUCKET + "-2")))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"s3:PutObject", "s3:PutObjectTagging"})
+  void functionsLeaveSpareKeysAlone(String action) {
+    Function<String, AccessRequest> change =
+        key ->
+            request(STACK.arn("SnapshotRole"), action, key)
+                .with("s3:RequestObjectTagKeys", "retention")
+                .with("s3:RequestObjectTag/retention", "hourly");
+    String spareKey = BUCKET + "/prod/spare-keys/20261217T060000Z-0a1b2c3d.json";
+    assertThat(Policies.of(STACK, "SnapshotRole").allow(change.apply(SNAPSHOT))).isTrue();
+    assertThat(Policies.of(STACK, "SnapshotRole").allow(change.apply(spareKey))).isFalse();
+    assertThat(Policies.of(STACK, "AuditRole").allow(change.apply(spareKey))).isFalse();
   }
 
   private static AccessRequest request(String caller, String action, String resource) {

@@ -48,6 +48,16 @@ public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
         && identity.stream().anyMatch(statement -> applies(statement, "Allow", request));
   }
 
+  /** Like {@link #allow}, for a resource in another account. Then both sides must allow it. */
+  boolean allowAcrossAccounts(AccessRequest request) {
+    String caller = request.values("aws:PrincipalArn").orElseThrow().getFirst();
+    String account = caller.replaceFirst("[^:]*$", "root");
+    return allow(request)
+        && resource.stream()
+            .filter(statement -> applies(statement, "Allow", request))
+            .anyMatch(statement -> strings(statement.get("Principal"), "AWS").contains(account));
+  }
+
   /** Returns every action that the role is allowed to use. */
   public Set<String> allowedActions() {
     Set<String> actions = new TreeSet<>();

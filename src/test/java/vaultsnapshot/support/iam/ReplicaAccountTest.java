@@ -1,0 +1,95 @@
+package vaultsnapshot.support.iam;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.template.ExampleStack;
+import vaultsnapshot.template.Place;
+import vaultsnapshot.template.Stack;
+import vaultsnapshot.template.Template;
+
+/** Tests what the source account may do with a replica in another account. */
+final class ReplicaAccountTest {
+  private static final String SOURCE = "arn:aws:iam::123456789012:";
+  private static final String ROLE = SOURCE + "role/backups-ReplicationRole-1A2B3C";
+  private static final Stack REPLICA =
+      Template.read("replica.yaml")
+          .deployed(
+              new Place("eu-west-1", "999999999999"),
+              Map.of(
+                  "SourceRoleArn",
+                  SOURCE + "role/backups-ReplicationRole-*",
+                  "AdministratorArns",
+                  "arn:aws:iam::999999999999:role/administrator"),
+              Map.of("Bucket", "replica"));
+  private static final String COPY = REPLICA.arn("Bucket") + "/prod/spare-keys/first.json";
+  private static final List<JsonObject> OF_THE_ROLE =
+      Policies.of(
+              ExampleStack.with(
+                  Map.of(
+                      "ReplicaBucketArn",
+                      REPLICA.arn("Bucket"),
+                      "ReplicaKeyArn",
+                      REPLICA.arn("Key"))),
+              "ReplicationRole")
+          .identity();
+  private static final List<JsonObject> EVERYTHING =
+      List.of(Json.of("Effect", "Allow", "Action", "*", "Resource", "*"));
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "s3:ReplicateObject",
+        "s3:ReplicateTags",
+        "kms:Encrypt",
+        "kms:GenerateDataKey",
+        "kms:Decrypt"
+      })
+  void onlyTheReplicationRoleAddsCopies(String action) {
+    assertThat(allows(OF_THE_ROLE, request(ROLE, action))).isTrue();
+    assertThat(allows(EVERYTHING, request(SOURCE + "role/administrator", action))).isFalse();
+    assertThat(allows(EVERYTHING, request(ROLE.replace("123456789012", "555555555555"), action)))
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "s3:DeleteObject",
+        "s3:DeleteObjectVersion",
+        "s3:ReplicateDelete",
+        "s3:GetObject",
+        "s3:PutObjectRetention",
+        "kms:ScheduleKeyDeletion",
+        "kms:DisableKey"
+      })
+  void nobodyInTheSourceAccountReadsOrDeletesACopy(String action) {
+    assertThat(allows(EVERYTHING, request(ROLE, action))).isFalse();
+    assertThat(allows(EVERYTHING, request(SOURCE + "root", action))).isFalse();
+  }
+
+  @Test
+  void theKeyWorksOnlyThroughS3() {
+    assertThat(allows(EVERYTHING, request(ROLE, "kms:Decrypt").with("kms:ViaService"))).isFalse();
+  }
+
+  private static AccessRequest request(String caller, String action) {
+    return AccessRequest.of(action, action.startsWith("kms:") ? REPLICA.arn("Key") : COPY)
+        .with("aws:PrincipalArn", caller)
+        .with("kms:ViaService", "s3.eu-west-1.amazonaws.com");
+  }
+
+  private static boolean allows(List<JsonObject> identity, AccessRequest request) {
+    JsonObject policy =
+        request.action().startsWith("kms:")
+            ? REPLICA.properties("Key").getAsJsonObject("KeyPolicy")
+            : REPLICA.properties("BucketPolicy").getAsJsonObject("PolicyDocument");
+    return new Policies(identity, Json.objects(policy, "Statement")).allowAcrossAccounts(request);
+  }
+}
