@@ -38,6 +38,8 @@ import vaultsnapshot.support.servers.WorkFolder;
  */
 public final class Drill implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String KMS_SECTION = "KMS key lost";
+  static final String KMS_KEY = "key-of-the-drill";
   private static final int SECRETS = 20;
   private static final Map<String, String> GOOD = Map.of("password", "correct");
   private static final Map<String, String> WRONG = Map.of("password", "wrong");
@@ -45,6 +47,9 @@ public final class Drill implements AutoCloseable {
   private static final Pattern PRINTED_TOKEN = Pattern.compile("Initial Root Token: (\\S+)");
   private static final Pattern KEY_QUESTION =
       Pattern.compile("(snapshot's|own) unseal key (\\d) of \\d \\(hidden\\): $");
+
+  private static final Pattern RECOVERY_QUESTION =
+      Pattern.compile("recovery key (\\d) of \\d \\(hidden\\): $");
 
   /** With auto-unseal and {@code retry_join}, the page says to leave these out. */
   private static final Pattern SKIPPED =
@@ -54,7 +59,7 @@ public final class Drill implements AutoCloseable {
   private final RestorePage page = RestorePage.read();
   private final WorkFolder home = WorkFolder.temporary("drill");
   private final LocalCluster cluster;
-  private final boolean autoUnseal;
+  private boolean autoUnseal;
   private final String bucket = "snapshots-" + UUID.randomUUID();
   private final FakeSsh hosts;
   private final Terminal terminal;
@@ -67,10 +72,10 @@ public final class Drill implements AutoCloseable {
   /**
    * @param keys the key for auto-unseal; none for unseal keys
    */
-  Drill(LocalAws aws, String... keys) throws IOException {
+  Drill(LocalAws aws, Product product, String... keys) throws IOException {
     this.aws = aws;
     this.autoUnseal = keys.length > 0;
-    this.cluster = LocalCluster.start(3, keys);
+    this.cluster = LocalCluster.start(product, 3, keys);
     this.unsealKeys = cluster.keys().unsealKeys();
     this.token = cluster.keys().rootToken();
     if (autoUnseal) {
@@ -80,7 +85,7 @@ public final class Drill implements AutoCloseable {
     createBucket(bucket);
     createBucket(bucket + "-replica");
     cluster.ca().writePem(home.resolve("vault-ca.pem"));
-    program("vault", "exec '%s' \"$@\"".formatted(Product.chosen().program()));
+    program("vault", "exec '%s' \"$@\"".formatted(product.program()));
     program("aws", "exec '%s' -m awscli \"$@\"".formatted(InstalledTools.localstackPython()));
     program("sleep", "exec /bin/sleep 1");
     program("vault-snapshot", "exec %s \"$@\"".formatted(CommandLineProcess.inShell(aws)));
@@ -96,9 +101,17 @@ public final class Drill implements AutoCloseable {
 
   /** Runs all sections; ends with exit code 1 if one fails. */
   public static void main(String[] arguments) {
-    try (LocalAws aws = LocalAws.start();
-        Drill drill = new Drill(aws)) {
-      drill.run();
+    try (LocalAws aws = LocalAws.start()) {
+      Instant begun = Instant.now();
+      try (Drill drill = new Drill(aws, Product.chosen())) {
+        drill.run();
+      }
+      try (Drill drill = new Drill(aws, Product.VAULT, KMS_KEY)) {
+        drill.loseKmsKey();
+      }
+      System.out.println(
+          "Every command of docs/restore.md worked. Seconds: "
+              + Duration.between(begun, Instant.now()).toSeconds());
     } catch (Exception | AssertionError failure) {
       failure.printStackTrace();
       System.exit(1);
@@ -114,8 +127,20 @@ public final class Drill implements AutoCloseable {
     checkCluster();
   }
 
+  /** Disables the key of a cluster of HashiCorp Vault, which then comes back with unseal keys. */
+  void loseKmsKey() throws IOException, InterruptedException {
+    System.out.println(KMS_SECTION + ", with HashiCorp Vault");
+    prepare();
+    walk(page.section(KMS_SECTION));
+    aws.setKmsKeyEnabled(KMS_KEY, false);
+    destroy();
+    autoUnseal = false;
+    cluster.nodes().forEach(node -> node.configure(List.of()));
+    walk(page.section("Cluster lost"));
+    checkCluster();
+  }
+
   void run() throws IOException, InterruptedException {
-    Instant begun = Instant.now();
     prepare();
 
     System.out.println("One node lost");
@@ -151,9 +176,6 @@ public final class Drill implements AutoCloseable {
     walk(steps);
     checkCluster();
     requireAllWalked();
-    System.out.println(
-        "Every command of docs/restore.md worked. Seconds: "
-            + Duration.between(begun, Instant.now()).toSeconds());
   }
 
   private void prepare() throws IOException, InterruptedException {
@@ -169,6 +191,8 @@ public final class Drill implements AutoCloseable {
 
   private void requireAllWalked() {
     List<String> left = page.sections().values().stream().flatMap(List::stream).toList();
+    // That section needs a cluster of its own.
+    walked.addAll(page.section(KMS_SECTION));
     left = left.stream().filter(block -> !walked.contains(block)).toList();
     if (!left.isEmpty()) {
       throw new IllegalStateException(
@@ -229,6 +253,10 @@ public final class Drill implements AutoCloseable {
     }
     if (output.endsWith("Token (will be hidden): ")) {
       return token;
+    }
+    Matcher recovery = RECOVERY_QUESTION.matcher(output);
+    if (recovery.find()) {
+      return cluster.keys().recoveryKeys().get(Integer.parseInt(recovery.group(1)) - 1);
     }
     Matcher key = KEY_QUESTION.matcher(output);
     if (key.find()) {
