@@ -128,7 +128,7 @@ final class RecoverCommand implements Callable<Integer> {
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }
     try (VaultClient vault = ClusterLogin.connect(context);
-        SnapshotUnsealer unsealer = new SnapshotUnsealer(context)) {
+        SnapshotUnsealer unsealer = snapshot.unsealer(context)) {
       SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       RecoveryRequest request =

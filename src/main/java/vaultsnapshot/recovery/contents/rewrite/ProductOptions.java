@@ -166,6 +166,8 @@ public final class ProductOptions {
   }
 
   /**
+   * An option that only one of the products has.
+   *
    * @param widensAccess whether somebody may do more without it. Otherwise, something stops working
    * @param isUsed decides by the stored entry
    */
