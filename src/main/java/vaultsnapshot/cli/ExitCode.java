@@ -4,7 +4,7 @@ package vaultsnapshot.cli;
 public final class ExitCode {
   public static final int SUCCESS = 0;
 
-  /** A snapshot is damaged or doesn't match its receipt. */
+  /** A snapshot is damaged or doesn't match its receipt, or {@code check} found a problem. */
   static final int DAMAGED = 1;
 
   /** Arguments or settings are wrong. Nothing was done. */

@@ -41,7 +41,7 @@ final class PauseTexts {
     }
     if (!plan.items().isEmpty()) {
       lines.add(
-          "Vault's API can't write %s exactly, so that needs a restore."
+          "Vault's API can't write %s exactly, so the clients must pause."
               .formatted(
                   RecoverTexts.subject(plan.items().stream().map(MergedItem::path).toList())));
     }

@@ -542,6 +542,40 @@ final class RecoverEnginesIT {
     assertThat(cli.out()).as(cli.err()).contains("Recovered target/other.");
   }
 
+  @Test
+  void planSaysWhatTheWritesWillDo() {
+    RecoverIT.mount(api, "truthful", "2");
+    RecoverIT.mount(api, "host", "2");
+    api.post("sys/mounts/truthful/tune", json("{'description': 'old'}"));
+    api.post("truthful/metadata/app", json("{'max_versions': 1}"));
+    api.post("truthful/data/app", json("{'data': {'password': 'old'}}"));
+    api.post("sys/mounts/named-ca", json("{'type': 'pki'}"));
+    api.post(
+        "named-ca/root/generate/internal",
+        json("{'common_name': 'a', 'issuer_name': 'root', 'key_type': 'ec'}"));
+    api.post("identity/entity/name/returning", json("{}"));
+    String id = api.get("identity/entity/name/returning").data().get("id").getAsString();
+    api.post("identity/group/name/admins", json("{'member_entity_ids': ['" + id + "']}"));
+    String file = snapshot("truthful");
+    api.post("truthful/metadata/app", json("{'max_versions': 10}"));
+    api.post("truthful/data/app", json("{'data': {'password': 'new'}}"));
+    api.delete("identity/entity/name/returning");
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "truthful/app", file, "yes");
+    assertThat(cli.out() + cli.err()).contains("Vault keeps no old version");
+    recover(cli, "truthful", file, "yes", "--secret-version", "1");
+    assertThat(cli.err()).contains("needs the path of one KV secret");
+    recover(cli, "named-ca/issuer/root", file, "yes", "--to", "named-ca/issuer/old");
+    assertThat(cli.err()).contains("keeps its name");
+    recover(cli, "identity/entity/name/returning", file, "--dry-run");
+    assertThat(cli.out()).as(cli.err()).contains("joins these groups again if they exist: admins");
+    assertThat(recover(cli, "truthful/", file, "yes", "--to", "host/sub/", "--overwrite"))
+        .as(cli::err)
+        .isZero();
+    assertThat(api.get("sys/mounts/host/tune").data().get("description").getAsString()).isEmpty();
+  }
+
   /** If the first write is refused, OpenBao never stores the salt that it uses from then on. */
   @Test
   void engineWithoutSaltIsRecovered() {

@@ -55,6 +55,13 @@ record ApiWay(
         live.path().equals(named.target() + "/")
             ? Selection.of(named.path(), Optional.of(live.path()))
             : named;
+    String name = selection.path().substring(engine.path().length());
+    if (engine.type().equals("pki")
+        && name.matches("(?s)(issuer|key)/.*")
+        && !selection.target().equals(live.path() + name)) {
+      throw new ExplainedException(
+          "A CA or its key keeps its name. With --to, change only the engine.");
+    }
     Items items = reader.read(selection, live);
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
@@ -67,7 +74,10 @@ record ApiWay(
     }
     EngineSettings settings = new EngineSettings(api, engine, items.settings());
     List<Item> first =
-        (isEngine && engine.hasUserData()) || !live.exists() ? List.of(settings.item()) : List.of();
+        (isEngine && engine.hasUserData() && selection.target().equals(live.path()))
+                || !live.exists()
+            ? List.of(settings.item())
+            : List.of();
     try {
       add(selection, first, items);
     } catch (MissingFromSnapshotException missing) {

@@ -58,7 +58,7 @@ public record Difference(State state, int present, List<String> remarks, List<St
 
   /** Names credentials that differ from the old ones, and stay. */
   static String keptCredentials(String names) {
-    return "its old %s (for that, type this path with --overwrite --old-credentials)"
+    return "its old %s (the present one stays; only if that is damaged, type this path with --overwrite --old-credentials)"
         .formatted(names);
   }
 

@@ -164,7 +164,18 @@ final class Identities implements Items {
             : List.of("its MFA secrets, unless it still has them");
     if (found.isEmpty()) {
       Difference taken = aliases.compare(identity, Optional.empty());
-      List<String> remarks = Stream.concat(Stream.of(NEW_ID), taken.remarks().stream()).toList();
+      List<String> remarks = new ArrayList<>(List.of(NEW_ID));
+      remarks.addAll(taken.remarks());
+      List<String> groups =
+          Stream.concat(
+                  known(identity.parents()),
+                  all.values().stream().filter(group -> group.members().contains(identity.id())))
+              .map(Identity::name)
+              .sorted()
+              .toList();
+      if (!groups.isEmpty()) {
+        remarks.add("it joins these groups again if they exist: " + String.join(" ", groups));
+      }
       return new Difference(
           taken.state() == Difference.State.LOSES_VALUE ? taken.state() : Difference.State.MISSING,
           0,

@@ -106,8 +106,10 @@ final class LiveSecret {
       return new Difference(State.MISSING, 0, changes);
     }
     changes.addAll(changedFields(value.get(), wanted.data()));
+    // The old limit of versions is written before the value.
     if (!engine.isVersioned()
-        || Math.max(maxVersions(metadata.orElse(NEW_METADATA)), maxVersions(engineConfig)) == 1) {
+        || Stream.of(metadata.orElse(NEW_METADATA), wanted.settings())
+            .anyMatch(own -> Math.max(maxVersions(own), maxVersions(engineConfig)) == 1)) {
       changes.add("this can't be undone");
       return new Difference(State.LOSES_VALUE, value.get().hashCode(), changes);
     }

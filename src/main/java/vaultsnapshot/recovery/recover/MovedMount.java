@@ -58,7 +58,8 @@ record MovedMount(DataApi api, Mount mount, String from) implements Items {
         : new Difference(
             Difference.State.LOSES_VALUE,
             0,
-            List.of("move it back from %s, which revokes its leases and tokens".formatted(from)));
+            List.of("move it back from %s, which revokes its leases and tokens".formatted(from)),
+            List.of("what was changed inside it (for that, recover it again afterwards)"));
   }
 
   private boolean isBack() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.recover;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,8 @@ import vaultsnapshot.recovery.recover.Difference.State;
  * clients and other systems know only those.
  */
 final class RecordComparison {
+  private static final String ROTATED = "its password is rotated afterwards";
+
   private final Optional<StoredItem> old;
   private final Optional<StoredItem> now;
   private final Map<String, byte[]> wanted = new TreeMap<>();
@@ -119,7 +122,8 @@ final class RecordComparison {
                     && !secretIds.contains(record.getKey()))
             .anyMatch(record ->
                 !Arrays.equals(record.getValue(), present.records().get(record.getKey())));
-    if (credentials.isEmpty() && companionsDiffer) {
+    if (credentials.isEmpty()
+        && (companionsDiffer || (oldCredentials && rotatedByServer(then, present)))) {
       credentials.add("stored keys");
     }
     List<String> changes =
@@ -139,6 +143,9 @@ final class RecordComparison {
             "bring back the old "
                 + String.join(" and ", credentials)
                 + ", so that those from after the snapshot may stop working");
+      }
+      if (oldCredentials && !changes.isEmpty() && isStaticRole(then)) {
+        changes.add(ROTATED);
       }
       return replace(changes);
     }
@@ -177,6 +184,27 @@ final class RecordComparison {
     return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 
+  private static boolean isStaticRole(StoredItem item) {
+    return item.source().name().startsWith("static-role/");
+  }
+
+  /** Returns whether credentials differ that the server replaces by itself, and diff leaves out. */
+  private static boolean rotatedByServer(StoredItem then, StoredItem present) throws IOException {
+    String key = then.source().key();
+    JsonObject old = Keyring.parse(key, Objects.requireNonNull(then.records().get(key)));
+    JsonObject live = Keyring.parse(key, Objects.requireNonNull(present.records().get(key)));
+    RecordType type = then.source().type();
+    return type.credentials().stream()
+        .filter(type.ignored()::contains)
+        .anyMatch(field -> !Objects.equals(valueOf(old, field), valueOf(live, field)));
+  }
+
+  private static Optional<JsonElement> valueOf(JsonObject record, String field) {
+    int dot = field.indexOf('.');
+    JsonObject outer = dot < 0 ? record : Json.objectOrEmpty(record, field.substring(0, dot));
+    return Optional.ofNullable(outer.get(field.substring(dot + 1)));
+  }
+
   private static Difference replace(List<String> changes) {
     return changes.isEmpty() ? Difference.SAME : new Difference(State.LOSES_VALUE, 0, changes);
   }
@@ -200,8 +228,8 @@ final class RecordComparison {
           "with its secret IDs (%d), also those that were destroyed or used up since"
               .formatted(item.secretIdCount()));
     }
-    if (item.source().name().startsWith("static-role/")) {
-      return List.of("its password is rotated afterwards");
+    if (isStaticRole(item)) {
+      return List.of(ROTATED);
     }
     return type.credentials().isEmpty() || type.form() == RecordType.Form.APP_ROLE
         ? List.of()

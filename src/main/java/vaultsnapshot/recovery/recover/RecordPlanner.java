@@ -26,6 +26,8 @@ import vaultsnapshot.recovery.items.StoredItem;
 
 /** Plans the items that come back as their stored records. That needs no code for each engine. */
 final class RecordPlanner {
+  private static final String ONLY_WHOLE = "Recover the whole engine, or use 'restore'.";
+
   private final RecoveryRequest request;
   private final RecoveryPlanner planner;
   private final OpenSnapshot older;
@@ -81,6 +83,13 @@ final class RecordPlanner {
     List<Selection> absent = new ArrayList<>(selections);
     old.values().forEach(item -> absent.removeIf(selection -> selects(selection, item.path())));
     old.values().removeIf(this::refuse);
+    for (Selection folder : selections) {
+      if (folder.isFolder()
+          && !absent.contains(folder)
+          && old.values().stream().noneMatch(item -> selects(folder, item.path()))) {
+        planner.refuse(folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
+      }
+    }
     // Settings that were never written have no record.
     boolean mayBeDefaults =
         absent.stream()
@@ -151,7 +160,8 @@ final class RecordPlanner {
     if (isNamed(path)) {
       planner.refuse(
           path,
-          "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. Recover the whole engine, or use 'restore'.");
+          "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
+              + ONLY_WHOLE);
     }
     return true;
   }

@@ -27,7 +27,7 @@ final class Ways {
           "sys/audit/",
               "An audit device can stop the cluster, so enable it yourself. 'vault-snapshot diff' shows no options; your configuration has them.",
           "sys/namespaces/",
-              "A namespace only comes back with 'restore'. After you have created it again, its secrets, transit keys, CAs and policies can be recovered.",
+              "Only 'restore' brings back all of a namespace. To recover its secrets, transit keys, CAs and policies, first run 'bao namespace create'.",
           "sys/raw/", "It lies outside all engines, so only 'restore' can bring it back.");
 
   private final RecoveryRequest request;
@@ -123,6 +123,9 @@ final class Ways {
                         .formatted(typed.path(), String.join(", ", home.enginePaths()))));
     ApiWay viaApi = new ApiWay(request.in(namespace, prefix), home, engine, prefix, planner);
     boolean isEngine = inner.asFolder().path().equals(engine.path());
+    if (request.version().isPresent() && (isEngine || !engine.type().matches("kv|generic"))) {
+      throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
+    }
     // The API can't replace the versions of a key.
     boolean needsRecords =
         engine.type().equals("transit") && request.oldCredentials().contains(typed);
