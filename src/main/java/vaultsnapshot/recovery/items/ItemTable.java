@@ -56,6 +56,7 @@ public final class ItemTable {
                       .withCredentials("unlock_key"),
                   // Their names contain role IDs.
                   noise("core/login/.*", "lockouts"),
+                  noise("pki-certificate-counts/.*", "counters"),
                   // The keyring is written again every few minutes, with a counter.
                   noise(
                       "core/(lock|initialize-lock|(canary-)?keyring|(leader|upgrade)/.*)",

@@ -27,6 +27,12 @@ final class RecordReaderTest {
   private static final Instant NOW = Instant.parse("2026-12-24T14:00:00Z");
 
   @Test
+  void countOfIssuedCertificatesIsNoChange() {
+    assertThat(ItemTable.find(ItemTable.NO_ENGINE, "pki-certificate-counts/2026/12").form())
+        .isEqualTo(RecordType.Form.NOISE);
+  }
+
+  @Test
   void tableKnowsEachRecordOfTheRecordedSnapshots() throws IOException {
     forEachRecord((name, content) ->
         assertThat(RecordReader.read(name, content, NOW))
