@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,7 @@ import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
 
 /**
  * Passes the lines of {@code diff} to {@code recover}, after all damages of an {@link Incident} in
@@ -201,6 +203,11 @@ final class UndoIT {
   @Order(3)
   void oldLoginsAndCredentialsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
+      // After a restore, a standby redirects until it can forward requests again.
+      Waiting.until(
+          "the node to serve requests",
+          Duration.ofSeconds(30),
+          () -> node.api().statusOf("sys/auth").equals(Optional.of(200)));
       for (String namespace : namespaces) {
         assertThat(logsIn(node.api(), namespace, "mailer", 0)).isTrue();
         assertThat(logsIn(node.api(), namespace, "web", 1)).as("unlocked").isTrue();

@@ -257,10 +257,29 @@ public final class Restore {
         unsealed.add(address);
       }
     }
-    if (!polling.until(ELECTION_TIMEOUT, () -> activeNodeHasNewData(true))) {
+    if (!polling.until(
+        ELECTION_TIMEOUT,
+        () -> {
+          unsealLateNodes(keys);
+          return activeNodeHasNewData(true);
+        })) {
       throw new ExplainedException(
           "%s took the snapshot, but no node is active yet. Restart the nodes, and unseal them with the cluster's own keys. If that doesn't help, their logs say why, for example an audit device that can't write its file."
               .formatted(target.address()));
+    }
+  }
+
+  /** A busy standby seals itself late, and without it there may be no quorum. */
+  private void unsealLateNodes(List<byte[]> keys) throws IOException, InterruptedException {
+    for (URI address : target.addresses()) {
+      URI node = address.equals(target.address()) ? cluster.node().address() : address;
+      try {
+        if (cluster.vault().isTrusted(node) && unseal(node, keys)) {
+          unsealed.add(address);
+        }
+      } catch (VaultException silent) {
+        // The others may be enough, and the result names the nodes that were never unsealed.
+      }
     }
   }
 
