@@ -230,7 +230,7 @@ final class RestoreIT {
               .run("restore", stagingSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
-          .contains("It is unclear whether the cluster was changed", "no space left on device");
+          .contains("It is unclear whether the cluster was changed", "log says why");
     }
   }
 
