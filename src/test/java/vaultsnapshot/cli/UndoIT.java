@@ -203,13 +203,12 @@ final class UndoIT {
   @Order(3)
   void oldLoginsAndCredentialsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
-      // After a restore, a standby redirects until it can forward requests again.
-      Waiting.until(
-          "the node to serve requests",
-          Duration.ofSeconds(30),
-          () -> node.api().statusOf("sys/auth").equals(Optional.of(200)));
       for (String namespace : namespaces) {
-        assertThat(logsIn(node.api(), namespace, "mailer", 0)).isTrue();
+        // After a restore, a standby can need a moment until it forwards requests again.
+        Waiting.until(
+            "the login of mailer",
+            Duration.ofSeconds(30),
+            () -> logsIn(node.api(), namespace, "mailer", 0));
         assertThat(logsIn(node.api(), namespace, "web", 1)).as("unlocked").isTrue();
         node.api().post(namespace + "auth/userpass/login/ivan", Json.of("password", "CANARY-1"));
         node.api().post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
