@@ -34,6 +34,8 @@ final class ArchitectureTest {
           "cli.selection",
           "cli.terminal",
           "recovery.recover",
+          "recovery.api",
+          "recovery.pause",
           "recovery.restore",
           "recovery.diff",
           "recovery.cluster",

@@ -7,7 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.RunningRequests;
-import vaultsnapshot.recovery.recover.PauseListener;
+import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.restore.Stage;
 
 /** Shows what happens while the clients are paused. */

@@ -10,10 +10,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.recover.PauseCheck;
-import vaultsnapshot.recovery.recover.PausePlan;
-import vaultsnapshot.recovery.recover.PauseResult;
-import vaultsnapshot.recovery.recover.PausedRestore;
+import vaultsnapshot.recovery.pause.PauseCheck;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PauseResult;
+import vaultsnapshot.recovery.pause.PausedRestore;
 import vaultsnapshot.recovery.restore.Effect;
 
 /**

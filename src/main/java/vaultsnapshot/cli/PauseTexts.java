@@ -10,9 +10,9 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.recover.MergedItem;
-import vaultsnapshot.recovery.recover.PausePlan;
-import vaultsnapshot.recovery.recover.PauseResult;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.restore.Stage;
 
 /** The texts for what {@code recover} brings back while the clients are paused. */

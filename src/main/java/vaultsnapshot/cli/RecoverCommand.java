@@ -16,9 +16,9 @@ import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.recover.RecoveryRequest;
-import vaultsnapshot.recovery.recover.Selection;
 
 /** Writes secrets, keys, CAs and policies from a snapshot back to Vault. */
 @Command(

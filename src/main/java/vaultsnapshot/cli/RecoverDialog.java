@@ -13,14 +13,14 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.recover.PausePlan;
+import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.recover.Recovery;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
-import vaultsnapshot.recovery.recover.RecoveryRequest;
 import vaultsnapshot.recovery.recover.RecoveryResult;
-import vaultsnapshot.recovery.recover.Selection;
 
 /** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
 record RecoverDialog(
@@ -41,7 +41,8 @@ record RecoverDialog(
       RecoveryRequest request, TemporarySnapshot file, SealedSnapshot sealed, OpenSnapshot opened)
       throws IOException, InterruptedException {
     try (PresentClusterReader cluster = new PresentClusterReader(this)) {
-      RecoveryPlan plan = request.plan(opened, cluster, file.count("Comparing", Optional.empty()));
+      RecoveryPlan plan =
+          RecoveryPlan.of(request, opened, cluster, file.count("Comparing", Optional.empty()));
       file.endCount();
       Optional<PausePlan> pausePlan =
           plan.needsPause()

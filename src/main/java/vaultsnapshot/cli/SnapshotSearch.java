@@ -13,10 +13,10 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.recover.RecoveryRequest;
-import vaultsnapshot.recovery.recover.Selection;
 
 /**
  * Opens the snapshot that {@code recover} reads, and older ones for the paths that it lacks. Each

@@ -5,6 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.api.Item;
+import vaultsnapshot.recovery.api.Items;
 
 /**
  * Items whose paths the user types with their namespace, as {@code diff} prints them.

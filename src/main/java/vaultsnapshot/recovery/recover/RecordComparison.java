@@ -17,13 +17,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.api.Difference;
+import vaultsnapshot.recovery.api.Difference.State;
 import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.rewrite.RecordChange;
 import vaultsnapshot.recovery.diff.FieldChange;
 import vaultsnapshot.recovery.items.ItemPart;
 import vaultsnapshot.recovery.items.RecordType;
 import vaultsnapshot.recovery.items.StoredItem;
-import vaultsnapshot.recovery.recover.Difference.State;
 
 /**
  * Compares the records of an item in an older snapshot with those that the cluster has now, and

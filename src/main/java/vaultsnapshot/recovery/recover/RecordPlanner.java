@@ -16,6 +16,9 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.api.Difference;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.Namespace;
@@ -23,6 +26,8 @@ import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.rewrite.LostMount;
 import vaultsnapshot.recovery.items.RecordNames;
 import vaultsnapshot.recovery.items.StoredItem;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PresentCluster;
 
 /** Plans the items that come back as their stored records. That needs no code for each engine. */
 final class RecordPlanner {

@@ -1,10 +1,21 @@
 package vaultsnapshot.recovery.recover;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.api.Difference;
+import vaultsnapshot.recovery.api.MissingEngine;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.rewrite.LostMount;
+import vaultsnapshot.recovery.pause.MergedItem;
+import vaultsnapshot.recovery.pause.PausePlan;
+import vaultsnapshot.recovery.pause.PresentCluster;
 
 /**
  * What {@code recover} will do with one snapshot. It contains paths and differences, but no values.
@@ -44,6 +55,23 @@ public record RecoveryPlan(
     boolean writes() {
       return action == Action.ADD || action == Action.REPLACE;
     }
+  }
+
+  /**
+   * Compares the snapshot with the live cluster, and changes nothing.
+   *
+   * @param cluster is only read if a path needs a pause, and then several times
+   * @param compared receives the number of compared items
+   */
+  public static RecoveryPlan of(
+      RecoveryRequest request,
+      OpenSnapshot snapshot,
+      Task<PresentCluster> cluster,
+      IntConsumer compared)
+      throws IOException, InterruptedException {
+    RecoveryPlanner planner = new RecoveryPlanner(request, compared);
+    new Ways(request, snapshot, planner, cluster).chooseAll();
+    return planner.plan();
   }
 
   /** Returns the items with this action, sorted by their paths. */

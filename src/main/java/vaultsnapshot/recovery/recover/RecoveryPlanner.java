@@ -18,9 +18,16 @@ import java.util.function.IntConsumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.api.Difference;
+import vaultsnapshot.recovery.api.Difference.State;
+import vaultsnapshot.recovery.api.Item;
+import vaultsnapshot.recovery.api.Items;
+import vaultsnapshot.recovery.api.MissingEngine;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
 import vaultsnapshot.recovery.contents.rewrite.LostMount;
-import vaultsnapshot.recovery.recover.Difference.State;
+import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Decision;
 

@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.recovery.api.Item;
+import vaultsnapshot.recovery.api.Items;
+import vaultsnapshot.recovery.api.Selection;
 
 /**
  * The items of an engine that a path selects.

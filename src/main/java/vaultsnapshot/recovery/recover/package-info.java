@@ -1,7 +1,4 @@
-/**
- * Compares the contents of a snapshot with a live cluster and writes them back. {@code Items} lists
- * the kinds of data.
- */
+/** Plans how each path comes back from a snapshot, and writes those that need no pause. */
 @NullMarked
 package vaultsnapshot.recovery.recover;
 

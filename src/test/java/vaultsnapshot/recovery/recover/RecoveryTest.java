@@ -20,8 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.api.Difference;
+import vaultsnapshot.recovery.api.Difference.State;
+import vaultsnapshot.recovery.api.Item;
+import vaultsnapshot.recovery.api.Items;
+import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
-import vaultsnapshot.recovery.recover.Difference.State;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 

@@ -1,0 +1,110 @@
+package vaultsnapshot.recovery.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.rewrite.StoredFields;
+
+/**
+ * Password policies and rate limit quotas. The pause uses the quotas, so they can't come back in
+ * it.
+ *
+ * @param entries by their keys below {@code sys/}
+ */
+record SystemSettings(DataApi api, Map<String, JsonObject> entries) implements Items {
+  private static final Pattern ENTRIES =
+      Pattern.compile("password_policy/.+|quotas/(config|rate-limit/.+)");
+
+  /** What both products use until somebody writes {@code sys/quotas/config}. */
+  private static final JsonObject DEFAULT_CONFIG =
+      Json.of(
+          "enable_rate_limit_audit_logging",
+          false,
+          "enable_rate_limit_response_headers",
+          false,
+          "rate_limit_exempt_paths",
+          List.of(
+              "sys/generate-recovery-token/attempt",
+              "sys/generate-recovery-token/update",
+              "sys/generate-root/attempt",
+              "sys/generate-root/update",
+              "sys/health",
+              "sys/seal-status",
+              "sys/unseal"));
+
+  static SystemSettings of(DataApi api, Namespace snapshot, Mount system) throws IOException {
+    Map<String, JsonObject> entries = snapshot.entries(system, ENTRIES);
+    entries.putIfAbsent("quotas/config", DEFAULT_CONFIG);
+    return new SystemSettings(api, entries);
+  }
+
+  @Override
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> entry : entries.entrySet()) {
+      String path = "sys/" + entry.getKey().replaceFirst("^password_policy/", "policies/password/");
+      JsonObject wanted =
+          entry.getKey().startsWith("quotas/rate-limit/")
+              ? rateLimit(entry.getValue())
+              : entry.getValue();
+      receiver.accept(
+          new Item(
+              path,
+              target -> compare(target, wanted),
+              target -> RateLimits.write(api, target, wanted)));
+    }
+  }
+
+  private Difference compare(String target, JsonObject wanted)
+      throws IOException, InterruptedException {
+    if (target.startsWith("sys/quotas/")
+        && ClientPause.isIn(entries.getOrDefault("quotas/config", Json.of()))) {
+      return Difference.because(
+          "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
+    }
+    return api.read(target)
+        .map(live -> Difference.ofSettings(wanted, live).needsOverwrite(live))
+        .orElse(Difference.MISSING);
+  }
+
+  /** The API has one path instead of three, and seconds. */
+  private static JsonObject rateLimit(JsonObject stored) {
+    JsonObject limit = stored.deepCopy();
+    String path =
+        Stream.of("namespace_path", "mount_path", "path_suffix")
+            .map(field ->
+                Json.text(stored, field)
+                    .filter(part -> !field.equals("namespace_path") || !part.equals("root"))
+                    .orElse(""))
+            .collect(Collectors.joining());
+    limit
+        .keySet()
+        .removeAll(List.of("id", "name", "type", "namespace_path", "mount_path", "path_suffix"));
+    limit.addProperty("path", path);
+    Stream.of("interval", "block_interval")
+        .forEach(field -> limit.asMap().computeIfPresent(field, (_, time) -> Mount.seconds(time)));
+    // Without a value, the server chooses its default.
+    limit
+        .entrySet()
+        .removeIf(field ->
+            field.getKey().matches("group_by|secondary_rate")
+                && !StoredFields.isSet(field.getValue()));
+    return limit;
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "sys/";
+  }
+}
