@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandLineProcess.Running;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.damage.Incident;
@@ -204,11 +205,7 @@ final class UndoIT {
   void oldLoginsAndCredentialsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
       for (String namespace : namespaces) {
-        // After a restore, a standby can need a moment until it forwards requests again.
-        Waiting.until(
-            "the login of mailer",
-            Duration.ofSeconds(30),
-            () -> logsIn(node.api(), namespace, "mailer", 0));
+        assertThat(logsIn(node.api(), namespace, "mailer", 0)).as("recovered").isTrue();
         assertThat(logsIn(node.api(), namespace, "web", 1)).as("unlocked").isTrue();
         node.api().post(namespace + "auth/userpass/login/ivan", Json.of("password", "CANARY-1"));
         node.api().post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
@@ -266,8 +263,42 @@ final class UndoIT {
         .isEqualTo(ExitCode.USAGE);
   }
 
+  /** A deleted role leaves its accessors behind, and the server deletes them once a minute. */
   @Test
   @Order(5)
+  void leftoversThatVanishAfterThePlanComeBackToo() throws IOException {
+    admin.delete("auth/approle/role/mailer");
+    admin.delete("sys/policies/acl/app-mail");
+    Running recovery =
+        command()
+            .start(
+                "recover",
+                "--snapshot",
+                "before.snap",
+                "--confirm",
+                "127.0.0.1",
+                "auth/approle/role/mailer",
+                "sys/policies/acl/app-mail");
+    try (PrintWriter input = new PrintWriter(recovery.process().outputWriter(), true)) {
+      unsealKeys().forEach(input::println);
+      recovery.awaitOutput("[y/N]");
+      // The second one starts only when the first has ended.
+      for (int i = 0; i < 2; i++) {
+        Waiting.until(
+            "the start of a tidying",
+            Duration.ofSeconds(30),
+            () -> admin.post("auth/approle/tidy/secret-id").body().toString().contains("started"));
+      }
+      input.println("yes");
+    }
+    Result result = recovery.await();
+
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(logsIn(admin, "", "mailer", 0)).isTrue();
+  }
+
+  @Test
+  @Order(6)
   void itemsThatNoLongerFitAreRefusedBeforeTheQuestion() {
     admin.delete("auth/approle/role/mailer");
     admin.post("auth/approle/role/svc5/role-id", Json.of("role_id", "CANARY-mailer"));
@@ -299,17 +330,20 @@ final class UndoIT {
   }
 
   private static Result run(String... arguments) {
-    Map<String, String> variables =
+    return command()
+        .answer(Stream.concat(unsealKeys().stream(), Stream.of("yes")).toList(), arguments);
+  }
+
+  private static List<String> unsealKeys() {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  private static CommandLineProcess command() {
+    return new CommandLineProcess(
+        folder,
         Map.of(
-            "VAULT_ADDR",
-            cluster.leader().address().toString(),
-            "VAULT_CACERT",
-            "ca.pem",
-            "VAULT_TOKEN",
-            cluster.keys().rootToken());
-    List<String> answers =
-        new ArrayList<>(cluster.keys().unsealKeys().subList(0, cluster.keys().threshold()));
-    answers.add("yes");
-    return new CommandLineProcess(folder, variables).answer(answers, arguments);
+            "VAULT_ADDR", cluster.leader().address().toString(),
+            "VAULT_CACERT", "ca.pem",
+            "VAULT_TOKEN", cluster.keys().rootToken()));
   }
 }

@@ -65,18 +65,23 @@ final class RecordComparison {
     return difference;
   }
 
-  /** Returns the records that change. */
-  List<RecordChange> changes(String path, String engineId, Map<String, byte[]> present) {
+  /**
+   * Returns the records that change. What a deleted item has left behind counts as missing, because
+   * the server can delete it at any time.
+   */
+  List<RecordChange> changes(String path, String engineId) {
+    Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
+    boolean exists = now.flatMap(StoredItem::main).isPresent();
     Set<String> keys = new TreeSet<>(wanted.keySet());
-    now.ifPresent(item -> keys.addAll(item.records().keySet()));
+    keys.addAll(own.keySet());
     return keys.stream()
-        .filter(key -> !Arrays.equals(present.get(key), wanted.get(key)))
+        .filter(key -> !exists || !Arrays.equals(own.get(key), wanted.get(key)))
         .map(key ->
             new RecordChange(
                 path,
                 engineId,
                 key,
-                Optional.ofNullable(present.get(key)),
+                Optional.ofNullable(own.get(key)),
                 Optional.ofNullable(wanted.get(key))))
         .toList();
   }

@@ -210,7 +210,7 @@ final class RecordPlanner {
               name,
               login.map(Secret::new),
               isOld,
-              comparison.changes(path, engine.mount().uuid(), present)),
+              comparison.changes(path, engine.mount().uuid())),
           difference,
           isNamed(path));
     }

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.contents.rewrite;
 
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,19 @@ import java.util.Optional;
  */
 public record RecordChange(
     String item, String engineId, String key, Optional<byte[]> before, Optional<byte[]> after) {
+  /** Returns whether replacing this content loses nothing that the plan didn't know. */
+  boolean appliesTo(Optional<byte[]> content) {
+    return isSame(content, before) || isAppliedIn(content);
+  }
+
+  boolean isAppliedIn(Optional<byte[]> content) {
+    return isSame(content, after);
+  }
+
+  private static boolean isSame(Optional<byte[]> one, Optional<byte[]> other) {
+    return Arrays.equals(one.orElse(null), other.orElse(null));
+  }
+
   /** Leaves out the cluster's data. Keys can contain the hashes of secrets. */
   @Override
   public String toString() {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -14,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
@@ -123,7 +122,7 @@ public final class SnapshotMerge {
   public void writeMerged(OpenSnapshot paused, OutputStream out, SealedSnapshot.Archive written)
       throws IOException {
     // A password that was rotated since the plan must not be replaced by the one before.
-    Optional<RecordChange> changed = findOther(paused, RecordChange::before);
+    Optional<RecordChange> changed = findOther(paused, RecordChange::appliesTo);
     Set<String> engines = new HashSet<>();
     for (String namespace : paused.readableNamespaces()) {
       paused.namespace(namespace).mounts().stream()
@@ -193,7 +192,7 @@ public final class SnapshotMerge {
           hash(written, inFolders(folders)).equals(hashOfMounts)
               && hash(written, others)
                   .equals(hash(paused.archive(), others.and(inFolders(removed).negate())))
-              && findOther(merged, RecordChange::after).isEmpty();
+              && findOther(merged, RecordChange::isAppliedIn).isEmpty();
       for (Map.Entry<String, List<Mount>> namespace : expected.entrySet()) {
         List<Mount> found = new MountTables(merged, namespace.getKey()).mounts();
         correct &=
@@ -208,7 +207,8 @@ public final class SnapshotMerge {
 
   /** Returns a record that hasn't the expected content in this snapshot. */
   private Optional<RecordChange> findOther(
-      OpenSnapshot snapshot, Function<RecordChange, Optional<byte[]>> expected) throws IOException {
+      OpenSnapshot snapshot, BiPredicate<RecordChange, Optional<byte[]>> expected)
+      throws IOException {
     Map<String, byte[]> found = new HashMap<>();
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (!records.isEmpty() && reader.next("")) {
@@ -218,8 +218,7 @@ public final class SnapshotMerge {
       }
     }
     return records.values().stream()
-        .filter(
-            record -> !Arrays.equals(found.get(record.key()), expected.apply(record).orElse(null)))
+        .filter(record -> !expected.test(record, Optional.ofNullable(found.get(record.key()))))
         .findFirst();
   }
 
