@@ -10,7 +10,6 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.restore.Stage;
@@ -41,9 +40,7 @@ final class PauseTexts {
     }
     if (!plan.items().isEmpty()) {
       lines.add(
-          "Vault's API can't write %s exactly, so the clients must pause."
-              .formatted(
-                  RecoverTexts.subject(plan.items().stream().map(MergedItem::path).toList())));
+          "Vault's API can't write the items with [pause] exactly, so the clients must pause.");
     }
     lines.add(
         "All other data stays. The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data.");

@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -28,12 +30,13 @@ final class RecoverTexts {
     StringBuilder text = new StringBuilder();
     for (MissingEngine engine : plan.missingEngines()) {
       text.append(
-          "Vault has no secrets engine at %s, or your token may not use it. It will be enabled again, as with:\n  %s\n"
+          "Your token sees no secrets engine at %s. It will be enabled again, as with:\n  %s\n"
               .formatted(Printable.line(engine.shownPath()), engine.command()));
     }
+    Set<String> paused = plan.merged().stream().map(MergedItem::path).collect(Collectors.toSet());
     text.append(leftOut(plan))
-        .append(list("Missing in Vault", plan.items(Action.ADD)))
-        .append(list("Different, and will be replaced", plan.items(Action.REPLACE)))
+        .append(list("Missing in Vault", plan.items(Action.ADD), paused))
+        .append(list("Different, and will be replaced", plan.items(Action.REPLACE), paused))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
         .append(lost(plan.lostFields()))
         .append("The same: ")
@@ -132,8 +135,8 @@ final class RecoverTexts {
   }
 
   private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
-    return list("Different. To replace them, add --overwrite", plan.items(Action.KEEP))
-        + list("The same, but Vault will delete them", expiring);
+    return list("Different. To replace them, add --overwrite", plan.items(Action.KEEP), Set.of())
+        + list("The same, but Vault will delete them", expiring, Set.of());
   }
 
   private static String lost(Map<String, List<String>> fields) {
@@ -151,8 +154,14 @@ final class RecoverTexts {
     plan.losses()
         .forEach((engine, lost) ->
             text.append(
-                "%s comes back without %s. To get that too, use --whole instead, while the engine is still disabled or empty.\n"
+                "%s comes back without %s. To get everything, use --whole instead, while the engine is still disabled or empty.\n"
                     .formatted(Printable.line(engine), lost)));
+    if (!plan.uncompared().isEmpty()) {
+      text.append(
+          "Not compared, because they need a pause. If 'diff' shows a change there, type its path:\n");
+      plan.uncompared()
+          .forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
+    }
     List<String> deleted = plan.alreadyDeleted();
     if (!deleted.isEmpty()) {
       text.append(
@@ -162,13 +171,15 @@ final class RecoverTexts {
     return text.toString();
   }
 
-  private static String list(String title, Map<String, Difference> items) {
+  private static String list(String title, Map<String, Difference> items, Set<String> paused) {
     StringBuilder text =
         new StringBuilder(items.isEmpty() ? "" : title + ": " + items.size() + "\n");
     items.forEach((path, difference) -> {
       String remarks =
           difference.remarks().isEmpty() ? "" : ": " + String.join(", ", difference.remarks());
-      text.append("  ").append(Printable.line(path + remarks)).append("\n");
+      text.append("  ")
+          .append(Printable.line(path + remarks))
+          .append(paused.contains(path) ? " [pause]\n" : "\n");
     });
     return text.toString();
   }

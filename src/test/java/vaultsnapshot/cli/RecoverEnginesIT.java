@@ -222,6 +222,107 @@ final class RecoverEnginesIT {
   }
 
   @Test
+  void folderBringsBackOrNamesEachOfItsItems() {
+    api.post("sys/mounts/gaps", json("{'type': 'pki'}"));
+    api.post(
+        "gaps/root/generate/internal",
+        json("{'common_name': 'CA', 'issuer_name': 'root', 'key_type': 'ec'}"));
+    api.post("gaps/config/urls", json("{'ocsp_servers': ['http://example.com']}"));
+    api.post("gaps/config/acme", json("{'dns_resolver': '127.0.0.1:53'}"));
+    api.post("identity/entity", json("{'name': 'gaps'}"));
+    api.post("identity/oidc/key/gaps");
+    api.post("identity/mfa/method/totp", json("{'issuer': 'gaps'}"));
+    api.post(
+        "sys/policies/password/gaps",
+        Json.of("policy", "length = 8\nrule \"charset\" { charset = \"ab\" }"));
+    String file = snapshot("gaps");
+    api.delete("sys/policies/password/gaps");
+    api.delete("gaps/issuer/root");
+    api.post("gaps/config/urls", json("{'ocsp_servers': []}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(
+            cli.run(
+                answers("yes"),
+                "recover",
+                "gaps/config/",
+                "gaps/issuer/root",
+                "sys/policies/",
+                "identity/",
+                "--overwrite",
+                "--snapshot",
+                file))
+        .as(cli::err)
+        .isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Not compared",
+            "  gaps/config/acme\n",
+            "  identity/mfa/method/\n",
+            "  identity/oidc/key/\n",
+            "Missing in Vault",
+            "  gaps/config/issuers\n",
+            "[y/N]",
+            "Not compared")
+        .doesNotContain("[pause]");
+    assertThat(api.list("sys/policies/password")).contains("gaps");
+    assertThat(Json.texts(api.get("gaps/config/urls").data(), "ocsp_servers")).hasSize(1);
+    cli.run(answers(), "recover", "identity/", "identity/oidc/", "--dry-run", "--snapshot", file);
+    assertThat(cli.out()).contains("identity/mfa/method/").doesNotContain("identity/oidc/key/");
+  }
+
+  @Test
+  void engineLosesSettingsThatWereFirstSetLater() {
+    RecoverIT.mount(api, "tuned", "2");
+    api.post("tuned/data/app", json("{'data': {'password': 'old'}}"));
+    JsonObject before = api.get("sys/mounts/tuned/tune").data();
+    String file = snapshot("tuned");
+    api.post(
+        "sys/mounts/tuned/tune",
+        json(
+            "{'max_lease_ttl': '900h', 'description': 'new', 'audit_non_hmac_request_keys': 'data'}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "tuned/", file, "yes", "--overwrite")).as(cli::err).isZero();
+
+    assertThat(api.get("sys/mounts/tuned/tune").data()).isEqualTo(before);
+  }
+
+  @Test
+  void lowerLimitOfVersionsIsAnnounced() {
+    RecoverIT.mount(api, "limited", "2");
+    api.post("limited/metadata/app", json("{'max_versions': 2}"));
+    api.post("limited/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("limited");
+    api.post("limited/metadata/app", json("{'max_versions': 9}"));
+    List.of(1, 2).forEach(_ -> api.post("limited/data/app", json("{'data': {'password': 'new'}}")));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "limited/app", file, "no");
+
+    assertThat(cli.out()).containsSubsequence("destroys older versions", "[y/N]");
+  }
+
+  @Test
+  void recordThatCannotComeBackIsNamedInItsFolder() {
+    // The table knows this engine, but not its settings for one-time passwords.
+    api.post("sys/mounts/shell", json("{'type': 'ssh'}"));
+    api.post("shell/roles/otp", json("{'key_type': 'otp', 'default_user': 'a'}"));
+    api.post("shell/config/zeroaddress", json("{'roles': 'otp'}"));
+    String file = snapshot("shell");
+    TestCommandLine cli = new TestCommandLine(variables());
+    assertThat(recover(cli, "shell/", file, "")).as(cli::err).isZero();
+    api.delete("shell/config/zeroaddress");
+
+    assertThat(recover(cli, "shell/", file, "")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("shell/config/zeroaddress", "doesn't know");
+
+    assertThat(recover(cli, "shell/config/", file, "")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("no item that can come back alone");
+  }
+
+  @Test
   void excludedPathMustExist() {
     RecoverIT.mount(api, "except", "1");
     List.of("a", "team/b").forEach(name -> api.post("except/" + name, json("{'value': 'old'}")));

@@ -127,6 +127,7 @@ final class UndoIT {
     assertThat(plan.out())
         .containsSubsequence(
             "Missing in Vault: 1\n  auth/approle/role/mailer: with its secret IDs (3)",
+            "[pause]\n",
             "add --overwrite: 1\n  auth/approle/role/web");
     assertThat(plan.err())
         .contains(
@@ -158,7 +159,11 @@ final class UndoIT {
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
     assertThat(result.out())
         .containsOnlyOnce(PauseTexts.stage(Stage.PAUSING))
-        .contains("take the alias auth/userpass/judy from entity_");
+        .contains(
+            "move it back from elsewhere/",
+            "what was changed inside it",
+            "database/static-roles/fixed: its password is rotated afterwards [pause]",
+            "take back the alias auth/userpass/judy, which the automatically created entity_");
     // The plan names the fields of KV secrets.
     assertThat((result.out() + result.err()).replace("CANARY-name", ""))
         .doesNotContain(Incident.CANARY);
@@ -250,9 +255,13 @@ final class UndoIT {
             "auth/approle/role/renamed",
             "auth/approle/role/locked-out",
             "auth/userpass/users/heidi",
-            "transit/keys/signing-ecdsa-p256");
+            "transit/keys/signing-ecdsa-p256",
+            "database/static-roles/fixed");
 
     assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.out())
+        .contains(
+            "so that those from after the snapshot may stop working, its password is rotated afterwards");
     assertThat(logsIn(admin, "", "renamed", 0)).isTrue();
     assertThat(logsIn(admin, "", "new", 0)).isFalse();
     assertThat(List.of(0, 1, 2)).allMatch(number -> logsIn(admin, "", "locked-out", number));

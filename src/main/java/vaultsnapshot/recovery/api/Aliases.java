@@ -52,7 +52,13 @@ final class Aliases {
               ? findOwner(alias, isGroup).flatMap(other -> Json.text(other, "name"))
               : Optional.empty();
       if (owner.isPresent()) {
-        changes.add("take the alias %s from %s".formatted(show(alias.login()), owner.get()));
+        changes.add(
+            "take back the alias %s, which %s has now"
+                .formatted(
+                    show(alias.login()),
+                    Identity.isGenerated(owner.get())
+                        ? "the automatically created " + owner.get()
+                        : owner.get()));
         takesFromOthers |= isGroup || !Identity.isGenerated(owner.get());
       } else if (same == null
           || (!isGroup

@@ -77,11 +77,6 @@ final class CertificateAuthorities implements Items {
           "The CA of %s is stored as before Vault 1.11, so it can't be recovered."
               .formatted(engine));
     }
-    if (live.exists()) {
-      for (String id : api.list(live.path() + "issuers")) {
-        readLiveIssuer(id);
-      }
-    }
     hasNoDefault = !live.exists() || text(liveConfig(), "default").isEmpty();
   }
 
@@ -110,6 +105,10 @@ final class CertificateAuthorities implements Items {
 
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    // Between the plan and the writing, another path can have brought a CA back.
+    for (String id : live.exists() ? api.list(live.path() + "issuers") : List.<String>of()) {
+      readLiveIssuer(id);
+    }
     Map<String, JsonObject> keys = entries("config/key/");
     Map<String, JsonObject> pending = new TreeMap<>(keys);
     // A chain can only name CAs that exist, and those have shorter chains.
@@ -128,7 +127,7 @@ final class CertificateAuthorities implements Items {
               .losing(() -> StoredFields.otherThan(KEY_FIELDS, key.orElse(Json.of()))));
     }
     StoredIssuer defaultIssuer = issuers.get(text(issuersConfig(), "default"));
-    if (defaultIssuer != null && !hasNoDefault) {
+    if (defaultIssuer != null && live.exists()) {
       receiver.accept(
           new Item(
               engine + "config/issuers",
@@ -166,6 +165,12 @@ final class CertificateAuthorities implements Items {
     return true;
   }
 
+  /** CAs come before the paths that name them. */
+  @Override
+  public int rank(Selection selection) {
+    return selection.touches(engine + "issuer/") ? 0 : 1;
+  }
+
   private JsonObject entryOf(StoredIssuer issuer) {
     return entries.getOrDefault("config/issuer/" + issuer.id(), Json.of());
   }
@@ -187,6 +192,9 @@ final class CertificateAuthorities implements Items {
 
   private Difference compareDefault(StoredIssuer issuer) throws IOException, InterruptedException {
     JsonObject present = liveConfig();
+    if (text(present, "default").isEmpty()) {
+      return Difference.MISSING;
+    }
     if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
       return Difference.ofSettings(
           List.of("another CA is the default now, and issues the certificates"));
@@ -343,6 +351,11 @@ final class CertificateAuthorities implements Items {
     // The server computes this field.
     settings.getOrDefault("config/crl", Json.of()).remove("version");
     return settings;
+  }
+
+  @Override
+  public Optional<Pattern> records() {
+    return Optional.of(ENTRIES);
   }
 
   @Override

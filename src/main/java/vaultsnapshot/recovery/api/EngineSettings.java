@@ -73,6 +73,15 @@ public record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> 
                 target -> api.write(target, wanted)));
   }
 
+  /** Returns those of {@link #others} that are in a folder. */
+  public List<Item> itemsIn(Selection folder) {
+    return others.keySet().stream()
+        .map(engine.path()::concat)
+        .filter(path -> folder.isFolder() && folder.targetOf(path).isPresent())
+        .flatMap(path -> item(path).stream())
+        .toList();
+  }
+
   private Difference compare(String target) throws IOException, InterruptedException {
     List<Difference> all = changesAt(target).stream().map(Change::difference).toList();
     return Difference.ofSettings(all.stream().flatMap(each -> each.remarks().stream()).toList())
@@ -97,11 +106,19 @@ public record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> 
   }
 
   private List<Change> changesAt(String target) throws IOException, InterruptedException {
-    JsonObject live = LiveEngine.find(api, target).map(LiveEngine::settings).orElse(Json.of());
+    String tune = "sys/mounts/" + target + "tune";
+    JsonObject wanted = engine.settings();
+    JsonObject live = new JsonObject();
+    Optional<LiveEngine> found = LiveEngine.find(api, target);
+    if (found.isPresent()) {
+      live = found.get().settings();
+      MountSettings.resets(api, wanted, found.get()).asMap().forEach(wanted::add);
+    }
     // In the list of engines, Vault omits settings that aren't set.
-    engine.settings().keySet().forEach(name -> live.asMap().putIfAbsent(name, JsonNull.INSTANCE));
-    List<Change> all = new ArrayList<>();
-    all.add(change("sys/mounts/" + target + "tune", engine.settings(), live));
+    for (String name : wanted.keySet()) {
+      live.asMap().putIfAbsent(name, JsonNull.INSTANCE);
+    }
+    List<Change> all = new ArrayList<>(List.of(change(tune, wanted, live)));
     for (Map.Entry<String, JsonObject> other : others.entrySet()) {
       String path = target + other.getKey();
       all.add(change(path, other.getValue(), api.read(path).orElse(Json.of())));

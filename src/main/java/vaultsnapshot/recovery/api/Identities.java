@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -38,19 +39,15 @@ final class Identities implements Items {
 
   private final DataApi api;
   private final Map<String, Identity> all;
-  private final Selection selection;
+
   private final Predicate<Identity> isSelected;
   private final Aliases aliases;
 
   private Identities(
-      DataApi api,
-      Map<String, Identity> all,
-      Selection selection,
-      Predicate<Identity> isSelected,
-      Aliases aliases) {
+      DataApi api, Map<String, Identity> all, Predicate<Identity> isSelected, Aliases aliases) {
     this.api = api;
     this.all = all;
-    this.selection = selection;
+
     this.isSelected = isSelected;
     this.aliases = aliases;
   }
@@ -72,7 +69,6 @@ final class Identities implements Items {
     return new Identities(
         request.api(),
         all,
-        selection,
         isSelected,
         new Aliases(request.api(), new RecordNames(namespace.snapshot()), all));
   }
@@ -92,12 +88,17 @@ final class Identities implements Items {
   }
 
   @Override
+  public Optional<Pattern> records() {
+    return Optional.of(Pattern.compile("packer/.+"));
+  }
+
+  @Override
   public boolean areOrdered() {
     return true;
   }
 
   @Override
-  public int rank() {
+  public int rank(Selection selection) {
     return all.values().stream()
         .filter(identity -> selection.targetOf(PATH + identity.path()).isPresent())
         .mapToInt(this::rank)

@@ -3,7 +3,9 @@ package vaultsnapshot.recovery.api;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
@@ -47,14 +49,7 @@ public interface Items {
       case "identity", "ns_identity" ->
           (selection, _) -> Identities.of(request, snapshot, engine, selection);
       case "system", "ns_system" ->
-          (selection, _) -> {
-            if (selection.path().matches("(?s)sys/(quotas|policies/password)(/.*)?")) {
-              return SystemSettings.of(api, snapshot, engine);
-            }
-            return selection.path().matches("(?s)sys/(mounts|auth)/.*")
-                ? new MountSettings(api, snapshot.mounts())
-                : new Policies(api, products.run(), snapshot.policies());
-          };
+          (selection, _) -> SystemItems.of(api, products, snapshot, engine, selection);
       default -> null;
     };
   }
@@ -67,14 +62,19 @@ public interface Items {
     return false;
   }
 
-  /** Returns when to write them. Those with a lower number come first. */
-  default int rank() {
+  /** Returns when to write the selected ones. Those with a lower number come first. */
+  default int rank(Selection selection) {
     return 0;
   }
 
   /** Returns the engine's own settings, by the API's paths below the engine. */
   default Map<String, JsonObject> settings() {
     return Map.of();
+  }
+
+  /** Matches the names of their stored records, if the engine has other items too. */
+  default Optional<Pattern> records() {
+    return Optional.empty();
   }
 
   /** Names what can't be recovered if the engine itself is gone, or returns an empty text. */

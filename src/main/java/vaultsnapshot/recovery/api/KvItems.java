@@ -105,7 +105,9 @@ record KvItems(
 
   @Override
   public String lostWithEngine() {
-    return engine.isVersioned() ? "the older versions, and secrets without a current one" : "";
+    return engine.isVersioned()
+        ? "the older versions of its secrets, and without secrets that were deleted at that time"
+        : "";
   }
 
   /** Leaves out the cluster's data. */

@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 final class LiveSecret {
   private static final String DELETE_AFTER = "delete_version_after";
 
+  private static final long DEFAULT_VERSIONS = 10;
   private static final JsonObject NEW_METADATA =
       Json.object(
               "{\"max_versions\":0,\"cas_required\":false,\"delete_version_after\":\"0s\",\"custom_metadata\":{},\"metadata_cas_required\":false}")
@@ -80,6 +81,11 @@ final class LiveSecret {
     Optional<JsonElement> value = readValue(wanted);
     List<String> changes =
         new ArrayList<>(metadata.isEmpty() ? List.of() : changedSettings(wanted));
+    long limit = Math.max(maxVersions(wanted.settings()), maxVersions(engineConfig));
+    if (changes.contains("change max_versions")
+        && versions.count() > (limit == 0 ? DEFAULT_VERSIONS : limit)) {
+      changes.add("with this limit, the next write destroys older versions");
+    }
     if (value.isPresent() && isSame(value.get(), wanted.value())) {
       Optional<String> end =
           unwantedEnd(wanted).map(time -> "Vault will delete the current version at " + time);

@@ -99,13 +99,32 @@ record MountSettings(DataApi api, List<Mount> mounts) implements Items {
                 target.endsWith(engine.path() + "tune") || path.equals("auth/" + engine.path()))
             .orElseThrow(() ->
                 new ExplainedException("Vault has no %s. Recover that first.".formatted(path)));
-    // HashiCorp Vault tells a lifetime that isn't set from the server's default only here.
-    Task<Optional<JsonObject>> exact = () -> api.read(target.replaceFirst("/tune$", ""));
-    Task.unlessRefused(exact)
-        .flatMap(answer -> answer)
-        .ifPresent(
-            mount -> live.settings().asMap().putAll(Json.objectOrEmpty(mount, "config").asMap()));
+    readExactly(api, target.replaceFirst("/tune$", ""), live);
     return live;
+  }
+
+  /**
+   * HashiCorp Vault tells a lifetime that isn't set from the server's default only at this path.
+   * Returns whether the token may read it.
+   */
+  private static boolean readExactly(DataApi api, String path, LiveEngine live)
+      throws IOException, InterruptedException {
+    Task<Optional<JsonObject>> read = () -> api.read(path);
+    Optional<JsonObject> mount = Task.unlessRefused(read).flatMap(answer -> answer);
+    mount.ifPresent(
+        found -> live.settings().asMap().putAll(Json.objectOrEmpty(found, "config").asMap()));
+    return mount.isPresent();
+  }
+
+  /** Returns what switches off the settings that an engine didn't have then. */
+  static JsonObject resets(DataApi api, JsonObject then, LiveEngine live)
+      throws IOException, InterruptedException {
+    boolean isExact = readExactly(api, "sys/mounts/" + live.path().replaceFirst("/$", ""), live);
+    JsonObject resets = new JsonObject();
+    changed(then, live).stream()
+        .filter(name -> !then.has(name) && (isExact || !name.endsWith("_lease_ttl")))
+        .forEach(name -> resets.add(name, RESET.get(name)));
+    return resets;
   }
 
   private static List<String> changed(JsonObject wanted, LiveEngine live) {

@@ -48,7 +48,7 @@ public record MovedMount(DataApi api, Mount mount, String from) implements Items
 
   /** The other items go to the path that it has now. */
   @Override
-  public int rank() {
+  public int rank(Selection selection) {
     return Integer.MAX_VALUE;
   }
 

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.contents.rewrite.StoredFields;
  * @param policies by their names
  */
 record Policies(DataApi api, Products products, Map<String, JsonObject> policies) implements Items {
-  private static final String PATH = "sys/policies/acl/";
+  static final String PATH = "sys/policies/acl/";
   private static final Pattern PATHS = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
 
   /** Vault writes these itself, and refuses changes. */

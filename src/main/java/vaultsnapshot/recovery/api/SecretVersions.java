@@ -26,6 +26,10 @@ final class SecretVersions {
     return current;
   }
 
+  int count() {
+    return versions.size();
+  }
+
   /** Returns the newest version at {@code time}, or nothing if rounding makes it ambiguous. */
   Optional<Long> newestAt(Instant time) {
     List<Long> certain = writtenBefore(time.minus(ROUNDING));

@@ -37,6 +37,11 @@ public record Selection(String path, String target) {
     return part.asFolder().path.startsWith(asFolder().path);
   }
 
+  /** Returns whether this is in the folder, or contains it. */
+  boolean touches(String folder) {
+    return asFolder().path.startsWith(folder) || folder.startsWith(asFolder().path);
+  }
+
   /** Returns it without the path of a namespace, if it and its target are in there. */
   public Optional<Selection> below(String prefix) {
     return path.startsWith(prefix) && target.startsWith(prefix)

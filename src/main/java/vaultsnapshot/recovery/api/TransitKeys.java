@@ -8,6 +8,7 @@ import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
@@ -46,6 +47,11 @@ record TransitKeys(DataApi api, Products products, TransitBackups backups, Strin
                     .losing(() ->
                         products.lostOptions(
                             ProductOptions.TRANSIT, Json.objectOrEmpty(backup.read(), "policy")))));
+  }
+
+  @Override
+  public Optional<Pattern> records() {
+    return Optional.of(Pattern.compile("(?s)(policy|archive)/.+"));
   }
 
   @Override

@@ -80,18 +80,27 @@ record ApiWay(
     if ((isReplaced || !live.exists()) && !items.lostWithEngine().isEmpty()) {
       planner.addLoss(prefix + live.path(), items.lostWithEngine());
     }
+    boolean hasOthers =
+        selection.isFolder() && live.exists() && !isReplaced && items.records().isPresent();
     EngineSettings settings = new EngineSettings(api, engine, items.settings());
     List<Item> first =
         (isEngine && engine.hasUserData() && selection.target().equals(live.path()))
                 || !live.exists()
             ? List.of(settings.item())
-            : List.of();
+            : isEngine ? List.of() : settings.itemsIn(selection);
     try {
       add(selection, first, items);
+      if (hasOthers) {
+        UncomparedItems.find(snapshot, engine, selection, items.records().orElseThrow())
+            .forEach(path -> planner.addUncompared(prefix + path));
+      }
     } catch (MissingFromSnapshotException missing) {
       Optional<Item> setting = settings.item(selection.path());
       if (setting.isPresent()) {
-        add(selection, first, receiver -> receiver.accept(setting.get()));
+        add(
+            selection,
+            live.exists() ? List.of() : first,
+            receiver -> receiver.accept(setting.get()));
       } else if (isEngine || selection.equals(selection.stripped())) {
         throw missing;
       } else {

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.recovery.api.Item;
 import vaultsnapshot.recovery.api.Items;
+import vaultsnapshot.recovery.api.Selection;
 
 /**
  * Items whose paths the user types with their namespace, as {@code diff} prints them.
@@ -33,8 +34,8 @@ record ItemsInNamespace(String prefix, Items items) implements Items {
   }
 
   @Override
-  public int rank() {
-    return items.rank();
+  public int rank(Selection selection) {
+    return items.rank(selection.below(prefix).orElseThrow());
   }
 
   @Override

@@ -147,7 +147,7 @@ final class RecordComparison {
       if (!credentials.isEmpty()) {
         changes.add(
             "bring back the old "
-                + String.join(" and ", credentials)
+                + enumerate(credentials)
                 + ", so that those from after the snapshot may stop working");
       }
       if (oldCredentials && !changes.isEmpty() && isStaticRole(then)) {
@@ -161,7 +161,7 @@ final class RecordComparison {
         .losing(
             credentials.isEmpty()
                 ? List.of()
-                : List.of(Difference.keptCredentials(String.join(" and ", credentials))));
+                : List.of(Difference.keptCredentials(enumerate(credentials))));
   }
 
   /**
@@ -211,6 +211,10 @@ final class RecordComparison {
     return Optional.ofNullable(outer.get(field.substring(dot + 1)));
   }
 
+  private static String enumerate(List<String> names) {
+    return String.join(", ", names).replaceFirst(", (?=[^,]*$)", " and ");
+  }
+
   private static Difference replace(List<String> changes) {
     return changes.isEmpty() ? Difference.SAME : new Difference(State.LOSES_VALUE, 0, changes);
   }
@@ -239,6 +243,6 @@ final class RecordComparison {
     }
     return type.credentials().isEmpty() || type.form() == RecordType.Form.APP_ROLE
         ? List.of()
-        : List.of("with the password or key of that time, which may have been replaced since");
+        : List.of("with its credentials from the snapshot, also if they were changed later");
   }
 }

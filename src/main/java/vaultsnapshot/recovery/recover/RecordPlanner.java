@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.recover;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +60,23 @@ final class RecordPlanner {
   void add(Selection selection, String namespace, Mount engine) throws IOException {
     selections.add(selection);
     Namespace home = older.namespace(namespace);
-    for (Mount mount : home.mounts()) {
-      // Token roles and MFA have other paths, but are stored in sys/.
-      if (mount.equals(engine)
-          || (mount.rootType().equals("system") && engine.rootType().matches("token|identity"))) {
-        engines.put(home.folderOf(mount), new LostMount(namespace, mount));
-      }
-    }
+    storesOf(home, engine)
+        .forEach(mount -> engines.put(home.folderOf(mount), new LostMount(namespace, mount)));
+  }
+
+  /** Token roles and MFA have the paths of other engines, but are stored in {@code sys/}. */
+  static List<Mount> storesOf(Namespace namespace, Mount engine) throws IOException {
+    return namespace.mounts().stream()
+        .filter(mount ->
+            mount.equals(engine)
+                || (mount.rootType().equals("system")
+                    && engine.rootType().matches("token|identity")))
+        .toList();
+  }
+
+  /** Returns whether a path or folder is among those to look for. */
+  boolean covers(String path) {
+    return isSelected(base + path);
   }
 
   /**
@@ -87,7 +98,10 @@ final class RecordPlanner {
     old.values().removeIf(item -> item.main().isEmpty());
     List<Selection> absent = new ArrayList<>(selections);
     old.values().forEach(item -> absent.removeIf(selection -> selects(selection, item.path())));
-    old.values().removeIf(this::refuse);
+    List<StoredItem> fixed =
+        old.values().stream().filter(item -> !names.canGoBack(item.source())).toList();
+    old.values().removeIf(item -> !names.canGoBack(item.source()));
+    fixed.stream().filter(item -> isNamed(pathOf(item))).forEach(this::refuse);
     for (Selection folder : selections) {
       if (folder.isFolder()
           && !absent.contains(folder)
@@ -104,7 +118,7 @@ final class RecordPlanner {
     }
     PresentCluster cluster = reader.run();
     Set<String> keys =
-        old.values().stream()
+        Stream.concat(old.values().stream(), fixed.stream())
             .flatMap(item -> item.records().keySet().stream())
             .collect(Collectors.toSet());
     Map<String, StoredItem> now =
@@ -124,7 +138,14 @@ final class RecordPlanner {
         }
       }
     }
-    now.values().forEach(item -> present.putAll(item.records()));
+    // In a folder, salts and the like count only if they differ, as in 'diff'.
+    fixed.stream()
+        .filter(item -> !planner.hasWholeMount(engineOf(item)))
+        .filter(item ->
+            item.records().entrySet().stream()
+                .anyMatch(
+                    record -> !Arrays.equals(record.getValue(), present.get(record.getKey()))))
+        .forEach(this::refuse);
     Set<String> takenPaths =
         now.entrySet().stream()
             .filter(item -> item.getValue().main().isPresent() && !old.containsKey(item.getKey()))
@@ -135,7 +156,7 @@ final class RecordPlanner {
       Optional<StoredItem> then = Optional.ofNullable(old.get(id));
       Optional<StoredItem> live = Optional.ofNullable(now.get(id));
       StoredItem item = then.or(() -> live).orElseThrow();
-      String path = item.path().substring(base.length());
+      String path = pathOf(item);
       if (then.isPresent() && takenPaths.contains(item.path())) {
         planner.refuse(path, "Vault has another one with this name. Rename that one first.");
       } else if (then.isPresent()
@@ -155,20 +176,19 @@ final class RecordPlanner {
     return absent;
   }
 
-  /** Names an item that never comes back, and returns whether it is one. */
-  private boolean refuse(StoredItem item) {
-    String path = item.path().substring(base.length());
-    if (names.canGoBack(item.source())) {
-      return false;
-    }
-    // In a folder, salts and the like aren't items.
-    if (isNamed(path)) {
-      planner.refuse(
-          path,
-          "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
-              + ONLY_WHOLE);
-    }
-    return true;
+  private void refuse(StoredItem item) {
+    planner.refuse(
+        pathOf(item),
+        "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
+            + ONLY_WHOLE);
+  }
+
+  private String pathOf(StoredItem item) {
+    return item.path().substring(base.length());
+  }
+
+  private LostMount engineOf(StoredItem item) {
+    return Objects.requireNonNull(engines.get(item.source().folder()));
   }
 
   private void decide(
@@ -179,7 +199,7 @@ final class RecordPlanner {
       Map<String, byte[]> present,
       PresentCluster cluster)
       throws IOException {
-    LostMount engine = Objects.requireNonNull(engines.get(item.source().folder()));
+    LostMount engine = engineOf(item);
     Optional<Mount> live = cluster.find(engine.namespace(), engine.mount().uuid());
     if (planner.hasWholeMount(engine)) {
       return;

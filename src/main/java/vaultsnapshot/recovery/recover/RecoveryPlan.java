@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.pause.PresentCluster;
  * @param wholeMounts the engines and login methods that need a {@link PausePlan}
  * @param merged the single items that need one too
  * @param absent the paths that the snapshot doesn't have, with explanations
+ * @param uncompared the paths in selected folders that would need a pause, and weren't typed
  * @param sources reads the items again, because there can be too many for memory
  */
 public record RecoveryPlan(
@@ -37,6 +38,7 @@ public record RecoveryPlan(
     List<LostMount> wholeMounts,
     List<MergedItem> merged,
     Map<Selection, String> absent,
+    List<String> uncompared,
     List<SelectedItems> sources) {
   public enum Action {
     ADD,

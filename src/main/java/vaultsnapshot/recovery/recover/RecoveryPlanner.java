@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
@@ -45,6 +46,7 @@ final class RecoveryPlanner {
   private final Set<LostMount> wholeMounts = new LinkedHashSet<>();
   private final Map<String, MergedItem> merged = new TreeMap<>();
   private final Map<Selection, String> absent = new LinkedHashMap<>();
+  private final Set<String> uncompared = new TreeSet<>();
   private final List<SelectedItems> sources = new ArrayList<>();
 
   /**
@@ -71,6 +73,16 @@ final class RecoveryPlanner {
 
   void addWholeMount(LostMount mount) {
     wholeMounts.add(mount);
+  }
+
+  /** Notes a path in a selected folder that only comes back as its records. */
+  void addUncompared(String path) {
+    uncompared.add(path);
+  }
+
+  /** Forgets the uncompared paths that the user has typed too. */
+  void markCompared(Predicate<String> paths) {
+    uncompared.removeIf(paths);
   }
 
   /** Notes a path that the snapshot doesn't have. */
@@ -205,7 +217,10 @@ final class RecoveryPlanner {
         List.copyOf(wholeMounts),
         List.copyOf(merged.values()),
         Collections.unmodifiableMap(absent),
-        sources.stream().sorted(Comparator.comparingInt(source -> source.items().rank())).toList());
+        List.copyOf(uncompared),
+        sources.stream()
+            .sorted(Comparator.comparingInt(source -> source.items().rank(source.selection())))
+            .toList());
   }
 
   private boolean getsNothing(String engine) {

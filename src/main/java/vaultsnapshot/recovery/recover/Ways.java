@@ -75,6 +75,7 @@ final class Ways {
         planner.addAbsent(selection, missing.getMessage());
       }
     }
+    planner.markCompared(records::covers);
     for (Selection absent : records.plan(cluster)) {
       planner.addAbsent(
           absent,
