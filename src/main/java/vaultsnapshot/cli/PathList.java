@@ -52,7 +52,8 @@ final class PathList {
   /** Skips empty lines, comments, and what was added: {@code recover} never deletes an item. */
   static List<String> parse(String text) throws InvalidInputException {
     Set<String> paths = new LinkedHashSet<>();
-    List<String> lines = text.lines().toList();
+    // grep can add colors.
+    List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", "");
       Matcher sign = SIGN.matcher(line);

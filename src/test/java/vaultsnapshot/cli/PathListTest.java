@@ -70,6 +70,12 @@ final class PathListTest {
   }
 
   @Test
+  void colorsOfGrepAreIgnored() throws Exception {
+    assertThat(PathList.parse("- \033[01;31m\033[Ksecret\033[m\033[K/db\n"))
+        .containsExactly("secret/db");
+  }
+
+  @Test
   void eachPathThatDiffPrintsIsReadAgain() throws Exception {
     Random random = new Random(1);
     List<String> parts =

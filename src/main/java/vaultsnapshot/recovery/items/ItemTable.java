@@ -13,6 +13,11 @@ import vaultsnapshot.recovery.items.RecordType.Form;
 /**
  * Says which records form an item, which of its fields may be shown, and which are credentials.
  *
+ * <p>A row such as {@code json("role/(.+)", "roles/$1")} has the record's name in the storage and
+ * the item's path in the API. {@link RecordType} explains what you can add to it. A row is all that
+ * {@code diff} and {@code recover} need. An engine without rows counts as a plugin, all of whose
+ * records can come back. Once it has rows, only their records can, so list all of its items.
+ *
  * <p>People paste shown values into tickets. So show no address, statement, description or
  * metadata: each can contain a password.
  */
