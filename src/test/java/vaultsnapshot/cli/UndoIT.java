@@ -103,6 +103,15 @@ final class UndoIT {
     admin.post("pki/config/acme", Json.of("dns_resolver", "127.0.0.1:53"));
     admin.post("database/config/postgresql", Json.of("allowed_roles", "none"));
     admin.post("database/rotate-root/postgresql");
+    // Apps keep trying, through a load balancer.
+    for (LocalNode node : cluster.nodes()) {
+      for (int i = 0; i < 7; i++) {
+        logsIn(node.api(), "", "mailer", 0);
+        logsIn(node.api(), "", "web", 9);
+        node.api()
+            .call("POST", "auth/userpass/login/ivan", Optional.of(Json.of("password", "CANARY-1")));
+      }
+    }
   }
 
   @AfterAll
