@@ -35,6 +35,9 @@ public final class Restore {
   /** A node stops answering as soon as it has accepted a snapshot. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
+  /** The standbys seal themselves when they have received the snapshot too. */
+  private static final Duration SEALING_TIMEOUT = Duration.ofSeconds(20);
+
   /** An election takes up to 15 s. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
@@ -250,17 +253,12 @@ public final class Restore {
       requireActiveNode();
       return;
     }
-    for (URI address : target.addresses()) {
-      URI node = address.equals(target.address()) ? cluster.node().address() : address;
-      if (cluster.vault().isTrusted(node)
-          && polling.until(CHECK_TIMEOUT.multipliedBy(4), () -> unseal(node, keys))) {
-        unsealed.add(address);
-      }
-    }
+    polling.until(SEALING_TIMEOUT, () -> unsealNodes(keys));
     if (!polling.until(
         ELECTION_TIMEOUT,
         () -> {
-          unsealLateNodes(keys);
+          // A busy standby seals itself late, and without it there may be no quorum.
+          unsealNodes(keys);
           return activeNodeHasNewData(true);
         })) {
       throw new ExplainedException(
@@ -269,29 +267,35 @@ public final class Restore {
     }
   }
 
-  /** A busy standby seals itself late, and without it there may be no quorum. */
-  private void unsealLateNodes(List<byte[]> keys) throws IOException, InterruptedException {
+  /** Unseals the nodes that are sealed now. Returns whether no node is left to wait for. */
+  private boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
+    boolean complete = true;
     for (URI address : target.addresses()) {
       URI node = address.equals(target.address()) ? cluster.node().address() : address;
-      try {
-        if (cluster.vault().isTrusted(node) && unseal(node, keys)) {
+      if (cluster.vault().isTrusted(node)) {
+        if (unsealIfSealed(node, keys)) {
           unsealed.add(address);
         }
-      } catch (VaultException silent) {
-        // The others may be enough, and the result names the nodes that were never unsealed.
+        complete &= unsealed.contains(address);
       }
     }
+    return complete;
   }
 
-  /** Returns false if the node hasn't sealed itself yet. */
-  private boolean unseal(URI node, List<byte[]> keys) throws IOException, InterruptedException {
-    if (!isSealed(node)) {
+  private boolean unsealIfSealed(URI node, List<byte[]> keys)
+      throws IOException, InterruptedException {
+    try {
+      if (!isSealed(node)) {
+        return false;
+      }
+      for (byte[] key : keys) {
+        cluster.vault().system().unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
+      }
+      return true;
+    } catch (VaultException silent) {
+      // The others may be enough, and the result names the nodes that were never unsealed.
       return false;
     }
-    for (byte[] key : keys) {
-      cluster.vault().system().unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
-    }
-    return true;
   }
 
   /**

@@ -129,6 +129,44 @@ final class RestoreTest {
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(2));
   }
 
+  /** Only the last node can lead, and it seals itself long after the first one. */
+  @Test
+  void standbyThatSealsItselfLateIsUnsealed() throws Exception {
+    cluster.onRestore(() -> {
+      cluster.applySnapshot();
+      cluster.seal(0);
+      cluster.stop(1);
+      cluster.elect(1);
+      cluster.after(
+          Duration.ofSeconds(45),
+          () -> {
+            cluster.seal(2);
+            cluster.elect(2);
+          });
+    });
+    apply();
+
+    restore.unseal(List.of(new byte[32]));
+
+    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+    assertThat(restore.nodesToRestart()).containsExactly(cluster.address(1));
+  }
+
+  @Test
+  void standbyIsAwaitedAlthoughAnotherNodeIsActive() throws Exception {
+    cluster.onRestore(() -> {
+      cluster.applySnapshot();
+      cluster.seal(0);
+      cluster.seal(1);
+      cluster.after(Duration.ofSeconds(10), () -> cluster.seal(2));
+    });
+    apply();
+
+    restore.unseal(List.of(new byte[32]));
+
+    assertThat(restore.nodesToRestart()).isEmpty();
+  }
+
   private void run() throws IOException, InterruptedException {
     apply();
     restore.requireActiveNode();
