@@ -36,14 +36,20 @@ final class EndPauseCommand implements Callable<Integer> {
         return ExitCode.SUCCESS;
       }
       context.print(
-          "The clients of %s are paused by a 'recover' that %s began at %s. If that command still runs, let it finish."
-              .formatted(api.node(), pause.get().by(), pause.get().since()));
+          "A 'recover' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
+              .formatted(pause.get().by(), pause.get().since(), api.node()));
       if (!context.confirms("End the pause?")) {
-        context.print("Nothing was changed. The clients are still paused.");
+        context.print("Nothing was changed. The clients may still be paused.");
         return ExitCode.FAILED;
       }
       PauseState state = PauseState.afterEnding(pause.get(), api);
-      context.print(PauseTexts.state(state, api.isOpenBao() ? "bao" : "vault"));
+      boolean openBao = api.isOpenBao();
+      context.print(PauseTexts.state(state, openBao ? "bao" : "vault"));
+      context.print(
+          "To see whether the data is back, run that 'recover' again."
+              + (openBao
+                  ? " If it is, restart and unseal each standby, or they may lack it."
+                  : ""));
       return state.mayBePaused() ? ExitCode.FAILED : ExitCode.SUCCESS;
     }
   }

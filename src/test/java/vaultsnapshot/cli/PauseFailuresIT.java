@@ -44,10 +44,25 @@ final class PauseFailuresIT {
     try (LocalCluster cluster = LocalCluster.start(3)) {
       loseLoginMethod(cluster);
       if (Product.chosen() == Product.OPENBAO) {
+        interruptionLeavesTheStandbysBehind(cluster);
         standbyMissesTheEndOfThePause(cluster);
       }
       leaderDiesWithTheSnapshot(cluster);
     }
+  }
+
+  /** The data comes back, but nothing tells the standbys, and a second run finds nothing to do. */
+  private void interruptionLeavesTheStandbysBehind(LocalCluster cluster) {
+    cli = commandLine(cluster, cluster.leader().address().toString());
+    cli.when(Stage.APPLYING, () -> Thread.currentThread().interrupt());
+
+    assertThat(recover(cluster)).isNotZero();
+
+    for (LocalNode standby : cluster.standbys()) {
+      assertThat(cli.err()).containsSubsequence("restart and unseal them", standby.id());
+    }
+    deleteBackup();
+    cluster.admin().delete("sys/auth/userpass");
   }
 
   private void standbyMissesTheEndOfThePause(LocalCluster cluster) {

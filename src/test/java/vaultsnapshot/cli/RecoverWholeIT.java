@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -32,8 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -44,6 +48,9 @@ import vaultsnapshot.support.servers.Waiting;
 
 /** Brings a login method back to a single node, while something goes wrong. */
 final class RecoverWholeIT {
+  private static final String ADMIN =
+      "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
+
   @TempDir private static Path folder;
   private static LocalCluster cluster;
   private static BaoApi api;
@@ -65,6 +72,7 @@ final class RecoverWholeIT {
     api.post("sys/auth/jwt", json("{'type': 'jwt'}"));
     api.post("busy/lost", json("{'a': 1}"));
     api.post("auth/userpass/users/ann", json("{'password': 'secret'}"));
+    api.post("auth/userpass/users/bob", json("{'password': 'secret'}"));
     snapshot = api.snapshot(folder.resolve("older.snap"));
     api.delete("busy/lost");
     api.post("sys/rotate");
@@ -220,15 +228,8 @@ final class RecoverWholeIT {
   @Test
   @Tag("both-products")
   void pauseOfAKilledCommandIsFoundAndEndedAlsoInABackup(@TempDir Path programs) throws Exception {
-    new BaoSetup(api)
-        .policy(
-            "admin",
-            "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
-    String token =
-        api.post("auth/token/create", json("{'policies': ['admin']}"))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    new BaoSetup(api).policy("admin", ADMIN);
+    String token = newToken("admin");
     CommandLineProcess.Running running =
         new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
     Waiting.until(
@@ -247,6 +248,8 @@ final class RecoverWholeIT {
     assertThat(colleague.run(List.of("no"), "end-pause")).isEqualTo(ExitCode.FAILED);
     assertThat(api.statusOf("sys/mounts")).hasValue(429);
     assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+    assertThat(colleague.out()).contains("whether the data is back");
+    assertThat(colleague.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
     assertOwnLimits();
 
     assertThat(colleague.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
@@ -255,11 +258,7 @@ final class RecoverWholeIT {
     assertThat(colleague.out()).contains("had paused the clients. The pause has ended.");
     assertOwnLimits();
 
-    String later =
-        api.post("auth/token/create", json("{'policies': ['admin']}"))
-            .auth()
-            .get("client_token")
-            .getAsString();
+    String later = newToken("admin");
     TestCommandLine lockedOut = new TestCommandLine(variables(Map.of("VAULT_TOKEN", later)));
     assertThat(lockedOut.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
         .isEqualTo(ExitCode.FAILED);
@@ -299,6 +298,55 @@ final class RecoverWholeIT {
     assertThat(cli.out()).contains("busy/lost", "auth/userpass/ (userpass)", RestoreTexts.DRY_RUN);
 
     assertThat(api.statusOf("busy/lost")).hasValue(404);
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  @Test
+  void planWarnsIfTheTokenCantSeeRunningRequests() {
+    assertThat(recover("--dry-run")).as(cli::err).isZero();
+    assertThat(cli.out()).doesNotContain("Warning");
+
+    new BaoSetup(api)
+        .policy("blind", ADMIN + "\npath \"sys/in-flight-req\" { capabilities = [\"deny\"] }");
+    cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", newToken("blind"))));
+
+    assertThat(recover("--dry-run")).as(cli::err).isZero();
+    assertThat(cli.out()).containsSubsequence("Warning: A slow request", "sys/in-flight-req");
+  }
+
+  /** Today's keys decrypt the other entries, and anybody can compute the plain checksums. */
+  @Test
+  void archiveWithoutOneOfItsUsersIsRefused() throws IOException {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    byte[] sealedSums;
+    try (EntryReader reader = new EntryReader(Files.newInputStream(snapshot))) {
+      while (reader.next("")) {
+        if (!reader.key().endsWith("/user/bob")) {
+          state.writeBytes(
+              SyntheticSnapshot.entry(
+                  reader.key().getBytes(StandardCharsets.UTF_8), reader.value()));
+        }
+      }
+      reader.archive().readSums();
+      sealedSums = reader.archive().readSealedSums();
+    }
+    byte[] archive = new ArchiveBuilder().state(state.toByteArray()).sealed(sealedSums).build();
+    String changed = Files.write(folder.resolve("changed.snap"), archive).toString();
+
+    int exitCode =
+        cli.run(
+            keys(),
+            "recover",
+            "--whole",
+            "auth/userpass/",
+            "--snapshot",
+            changed,
+            "--confirm",
+            "127.0.0.1");
+
+    assertThat(exitCode).isNotZero();
+    assertThat(cli.err())
+        .containsPattern("changed after the cluster wrote it|somebody has changed it");
     assertThat(annCanLogIn()).isFalse();
   }
 
@@ -354,9 +402,16 @@ final class RecoverWholeIT {
     }
     assertThat(annCanLogIn()).isTrue();
     assertThat(recover()).as(cli::err).isZero();
-    assertThat(cli.out()).contains("The same: 1", "Nothing was changed.");
+    assertThat(cli.out()).contains("The same: 2", "Nothing was changed.");
     assertThat(recover("--whole")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
+  }
+
+  private static String newToken(String policy) {
+    return api.post("auth/token/create", Json.of("policies", List.of(policy)))
+        .auth()
+        .get("client_token")
+        .getAsString();
   }
 
   private static boolean annCanLogIn() {

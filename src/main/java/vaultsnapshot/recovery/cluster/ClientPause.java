@@ -112,7 +112,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own, Lis
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          "The clients are paused by a 'recover' that %s began at %s. Nothing was changed. If that command no longer runs, run: vault-snapshot end-pause"
+          "A 'recover' that %s began at %s hasn't ended its pause. Nothing was changed. If that command no longer runs, run: vault-snapshot end-pause"
               .formatted(pause.get().by(), pause.get().since()));
     }
   }

@@ -32,6 +32,15 @@ public record MergedItem(
     return !mount.hasUserData() || !name.matches("(?s)(roles?|static-role|user|key)/.*");
   }
 
+  /** Returns whether it may be locked or have an old password after the restore. */
+  public boolean needsActivation() {
+    return login.isPresent() || needsRotation();
+  }
+
+  private boolean needsRotation() {
+    return hasOldCredentials && name.startsWith("static-role/");
+  }
+
   /**
    * Does what the restore alone doesn't. Returns what doesn't work yet, and what to do about it.
    */
@@ -47,7 +56,7 @@ public record MergedItem(
             secret,
             secret);
       }
-      if (hasOldCredentials && name.startsWith("static-role/")) {
+      if (needsRotation()) {
         api.write(mount.path() + "rotate-role/" + last, Json.of());
       }
     } catch (VaultException failure) {

@@ -57,9 +57,14 @@ public record PausePlan(
     return cluster.target();
   }
 
+  /** The standbys of OpenBao answer reads themselves, and a restore doesn't clear their memory. */
+  public boolean hasReadingStandbys() {
+    return target().openBao() && !target().standbys().isEmpty();
+  }
+
   /** Returns the items that the standbys of OpenBao use only after a restart. */
   public List<String> cachedItems() {
-    return target().openBao() && !target().standbys().isEmpty()
+    return hasReadingStandbys()
         ? items.stream().filter(MergedItem::isCachedByStandbys).map(MergedItem::path).toList()
         : List.of();
   }

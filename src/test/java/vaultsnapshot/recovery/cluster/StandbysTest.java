@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.contents.rewrite.LostMount;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+final class StandbysTest {
+  private static final String ENGINE = "sys/internal/ui/mounts/gone/";
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
+
+  private TargetCluster target;
+
+  @BeforeEach
+  void readTarget() throws Exception {
+    target = cluster.target();
+  }
+
+  @Test
+  void nodeWithoutTheEngineIsToldFromOneThatCantBeAsked() throws Exception {
+    cluster.seal(2);
+    assertThat(check())
+        .extracting(Standbys.Problem::node, Standbys.Problem::answers)
+        .containsExactly(
+            tuple("node1 (" + cluster.address(1) + ")", true),
+            tuple("node2 (" + cluster.address(2) + ")", false));
+  }
+
+  @Test
+  void nodeThatRefusesRequestsIsNamed() throws Exception {
+    cluster.data().put(ENGINE, Json.of());
+    cluster.failAudit();
+    assertThat(check()).extracting(Standbys.Problem::answers).containsExactly(true, true);
+  }
+
+  @Test
+  void nodesHaveTimeToCatchUp() throws Exception {
+    cluster.after(Duration.ofSeconds(10), () -> cluster.data().put(ENGINE, Json.of()));
+    assertThat(check()).isEmpty();
+  }
+
+  private List<Standbys.Problem> check() throws IOException, InterruptedException {
+    OpenSnapshot older =
+        OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
+            .unsealWith(OpenableSnapshots.openBao());
+    LostMount gone = new LostMount("", older.namespace("").engineOf("gone/").orElseThrow());
+    return new Standbys(cluster.session(), target, cluster.time()).check(List.of(gone));
+  }
+}
