@@ -44,9 +44,27 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "check, 2 wrong arguments or settings, 3 any other failure, 130 Ctrl-C."
     })
 record Commands(CommandContext context) implements Callable<Integer> {
-  /** Commands that change a cluster, so it must be clear which one the user means. */
-  private static final Set<String> CHANGES =
-      Set.of("restore", "recover", "end-pause", "remove-peer", "join", "bootstrap", "setup");
+  /**
+   * These commands change no cluster, so they run also if VAULT_ADDR and BAO_ADDR differ. All
+   * others, and so each new one, refuse to guess which cluster the user means.
+   */
+  private static final Set<String> READ_ONLY =
+      Set.of(
+          "",
+          "list",
+          "verify",
+          "snapshot",
+          "open",
+          "raft",
+          "raft peers",
+          "kv",
+          "kv list",
+          "kv get",
+          "diff",
+          "usage",
+          "check",
+          "spare-key",
+          "generate-completion");
 
   /** Runs the command that the arguments name and returns its exit code. */
   int run(String... arguments) {
@@ -63,12 +81,11 @@ record Commands(CommandContext context) implements Callable<Integer> {
   /** Without a version, the option --version of a subcommand prints nothing. */
   private static CommandLine withVersion(CommandLine command) {
     command.getCommandSpec().version("vault-snapshot " + Version.NUMBER);
-
     command.getSubcommands().values().forEach(Commands::withVersion);
     return command;
   }
 
-  private CommandLine commandLine() {
+  CommandLine commandLine() {
     // An early version had this command. "verify" does the same.
     CommandLine inspect = new CommandLine(new VerifyCommand(context));
     inspect.getCommandSpec().usageMessage().hidden(true);
@@ -102,13 +119,18 @@ record Commands(CommandContext context) implements Callable<Integer> {
 
   private int execute(ParseResult arguments) {
     CommandLine command = arguments.asCommandLineList().getLast();
-    if (CHANGES.contains(command.getCommandName()) && !command.isUsageHelpRequested()) {
+    if (mayChangeCluster(command) && !command.isUsageHelpRequested()) {
       VaultVariables.findConflict(context.environment())
           .ifPresent(message -> {
             throw new ParameterException(command, message);
           });
     }
     return new RunLast().execute(arguments);
+  }
+
+  static boolean mayChangeCluster(CommandLine command) {
+    String words = command.getCommandSpec().qualifiedName().replaceFirst("^vault-snapshot ?", "");
+    return !READ_ONLY.contains(words);
   }
 
   private int reportUsageError(ParameterException failure) {
