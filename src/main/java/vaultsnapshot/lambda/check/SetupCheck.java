@@ -6,6 +6,7 @@ import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.WARNING;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.StagingMode;
+import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.Bucket;
@@ -100,14 +102,15 @@ public final class SetupCheck {
   private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
       throws InterruptedException {
     Optional<ActiveNode> node = check("active node", vault::findActiveNode, SetupCheck::describe);
+    // Also if another node is active now, because that can change.
+    if (vault.addresses().stream().anyMatch(SetupCheck::isIpv6)
+        && node.map(ActiveNode::address).filter(SetupCheck::isIpv6).isEmpty()) {
+      add(
+          "IPv6",
+          WARNING,
+          "The template's function has only IPv4. Use IPv4 addresses in VaultAddr.");
+    }
     if (node.isEmpty()) {
-      if (vault.addresses().stream().anyMatch(address -> address.toString().contains("["))) {
-        add(
-            "IPv6",
-            WARNING,
-            "The template's function has only IPv4. Use IPv4 addresses in VaultAddr.");
-      }
-
       return;
     }
     Optional<VaultSession> session =
@@ -116,7 +119,6 @@ public final class SetupCheck {
             () -> vault.login(node.get(), secret.login()),
             open -> describe(open.token().kind()));
     if (session.isEmpty() || isLimited(session.get())) {
-
       return;
     }
     if (session.get().token().kind() == VaultToken.Kind.LIMITED) {
@@ -129,6 +131,10 @@ public final class SetupCheck {
           found -> "The token has the capabilities " + found + " for " + SNAPSHOT_PATH + ".");
     }
     checkRevocation(session.get().until(run.revocationDeadline()).end());
+  }
+
+  private static boolean isIpv6(URI address) {
+    return VaultAddressParser.host(address).startsWith("[");
   }
 
   /** Warns if a token from the secret will stop working. Returns whether its uses are limited. */
@@ -170,8 +176,7 @@ public final class SetupCheck {
     check(
             "bucket: write",
             catalog::testUpload,
-            _ ->
-                "A test upload worked and left nothing in the bucket. Permissions, KMS key and bucket policy are correct.")
+            _ -> "A test upload worked and left nothing in the bucket.")
         .ifPresent(this::checkEncryption);
     checkOverwriting(catalog.bucket(), newest);
     if (newest.isEmpty()) {
@@ -226,7 +231,6 @@ public final class SetupCheck {
 
   private long requireFreeSpace(Optional<ListedSnapshot> newest) throws IOException {
     long usable = Files.getFileStore(dependencies.temporaryDirectory()).getUsableSpace();
-
     if (newest.isPresent() && newest.get().sizeBytes() > usable) {
       throw new ExplainedException(
           "%s has %s bytes free, but the newest snapshot has %s. Set the parameter Staging to stream."
@@ -300,7 +304,7 @@ public final class SetupCheck {
   private void markUntried(String... names) {
     for (String name : names) {
       if (checks.stream().noneMatch(check -> check.name().equals(name))) {
-        add(name, NOT_TRIED, "Not checked, because an earlier check failed.");
+        add(name, NOT_TRIED, "Not checked, because of an earlier problem.");
       }
     }
   }

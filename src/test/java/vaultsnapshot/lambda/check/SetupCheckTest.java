@@ -24,6 +24,7 @@ import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -135,7 +136,7 @@ final class SetupCheckTest {
     assertThat(names(checks, FAILED)).containsExactly("login");
     assertThat(names(checks, NOT_TRIED)).containsExactly("snapshot capability", "revocation");
     assertThat(finding(checks, "revocation"))
-        .isEqualTo("Not checked, because an earlier check failed.");
+        .isEqualTo("Not checked, because of an earlier problem.");
     assertBucketIsChecked(checks);
   }
 
@@ -149,6 +150,39 @@ final class SetupCheckTest {
         .containsExactly("login", "snapshot capability", "revocation");
     assertThat(backup.logins()).isZero();
     assertBucketIsChecked(checks);
+  }
+
+  /** The function would lose the cluster as soon as that node becomes the active one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void ipv6AddressIsReported(boolean otherNodeAnswers) throws Exception {
+    try (RefusingPort port = new RefusingPort()) {
+      // This form of the port's address also works on machines without IPv6.
+      String ipv6 = port.address().toString().replace("127.0.0.1", "[::ffff:127.0.0.1]");
+      backup.with("VAULT_ADDR", otherNodeAnswers ? vault.address() + "," + ipv6 : ipv6);
+      SetupReport checks = check();
+      assertThat(checks.passed()).isEqualTo(otherNodeAnswers);
+      assertThat(names(checks, SetupReport.Result.WARNING)).contains("IPv6");
+      assertThat(finding(checks, "IPv6")).contains("only IPv4", "VaultAddr");
+    }
+  }
+
+  @Test
+  void warningIsNotCalledAFailure() throws Exception {
+    backup.secret().remove("role_id");
+    backup.secret().remove("secret_id");
+    backup.secret().addProperty("token", FakeVault.TOKEN);
+    vault.answer("/v1/auth/token/lookup-self", json(200, "{\"data\":{\"num_uses\":2}}"));
+    SetupReport checks = check();
+    assertThat(names(checks, FAILED)).isEmpty();
+    assertThat(finding(checks, "snapshot capability"))
+        .startsWith("Not checked")
+        .doesNotContain("failed");
+  }
+
+  @Test
+  void testUploadSaysNothingAboutKeyAndPolicy() throws Exception {
+    assertThat(finding(check(), "bucket: write")).doesNotContain("KMS", "policy");
   }
 
   @Test
