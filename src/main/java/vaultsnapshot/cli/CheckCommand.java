@@ -69,7 +69,7 @@ final class CheckCommand implements Callable<Integer> {
     return new StackCheck(AwsAccount.of(config), name);
   }
 
-  static String describe(Report report, AwsAccount account) {
+  private static String describe(Report report, AwsAccount account) {
     TextTable table = new TextTable();
     int others = 0;
     for (Finding finding : report.findings()) {
@@ -90,7 +90,7 @@ final class CheckCommand implements Callable<Integer> {
 %s
 
 To take a backup now:
-  AWS_MAX_ATTEMPTS=1 aws lambda invoke --cli-read-timeout 0 %s--region %s --function-name %s answer.json
+  AWS_MAX_ATTEMPTS=1 aws lambda invoke --cli-read-timeout 0 %s --function-name %s answer.json
 For list and recover:
   export %sAWS_REGION=%s SNAPSHOT_BUCKET=%s CLUSTER_NAME=%s\
 """
@@ -99,8 +99,7 @@ For list and recover:
             report.allIsWell()
                 ? "All is well."
                 : "Fix the problems above, and run this command again.",
-            account.profile().map(name -> "--profile " + shellWord(name) + " ").orElse(""),
-            shellWord(account.region()),
+            account.cliOptions(),
             shellWord(report.function()),
             account.profile().map(name -> "AWS_PROFILE=" + shellWord(name) + " ").orElse(""),
             shellWord(account.region()),

@@ -3,12 +3,10 @@ package vaultsnapshot.cli;
 import java.io.IOException;
 import java.net.URI;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -190,10 +188,9 @@ final class SetupCommand implements Callable<Integer> {
   }
 
   private void warn(SetupPlan plan, VaultSettings vault) {
-    Map<Network, List<URI>> networks =
-        plan.addresses().stream()
-            .collect(Collectors.groupingBy(Network::of, TreeMap::new, Collectors.toList()));
-    networks.forEach((network, addresses) -> {
+    Map<Network, URI> networks = new TreeMap<>();
+    plan.addresses().forEach(address -> networks.putIfAbsent(Network.of(address), address));
+    networks.forEach((network, address) -> {
       String advice =
           switch (network) {
             case PUBLIC -> "";
@@ -209,9 +206,15 @@ final class SetupCommand implements Callable<Integer> {
                     + ".";
           };
       if (!advice.isEmpty()) {
-        context.note("Warning: " + addresses.getFirst() + " " + advice);
+        context.note("Warning: " + address + " " + advice);
       }
     });
+    plan.shared().entrySet().stream()
+        .findFirst()
+        .ifPresent(other ->
+            context.note(
+                "Warning: %s is also the address of [%s], so two stacks would back up one cluster. Check VAULT_ADDR and --cluster-name."
+                    .formatted(other.getKey(), other.getValue())));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
       context.note(
           "Warning: The secret doesn't get your own client certificate. If Vault demands one, add client_cert and client_key to the secret.");

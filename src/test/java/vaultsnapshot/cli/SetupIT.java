@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -146,6 +147,9 @@ final class SetupIT {
                 "b@example.com"))
         .as(cli.err())
         .isZero();
+    // You forgot to change VAULT_ADDR, or mistyped the cluster's name.
+    assertThat(cli.err())
+        .contains(variables.get("VAULT_ADDR") + " is also the address of [default]");
     assertThat(cli.out()).contains("sam deploy --config-file " + file + " --config-env staging");
     assertThat(Files.readString(file))
         .startsWith(first.substring(0, first.indexOf("[staging.global")))
@@ -175,6 +179,44 @@ final class SetupIT {
         .contains("https://10.0.0.1:8200 is private, so the function needs subnets");
     assertThat(setUp(YES, "--subnets", "subnet-1", "--security-groups", "sg-1")).isZero();
     assertThat(cli.err()).isEmpty();
+  }
+
+  @Test
+  void ipv6AddressIsReported() throws IOException {
+    assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
+    String address = "https://[2001:db8::1]:8200";
+    Files.writeString(file, Files.readString(file).replace(variables.get("VAULT_ADDR"), address));
+    assertThat(setUp(List.of())).isZero();
+    assertThat(cli.err()).contains(address + " has only IPv6, but the function has only IPv4");
+  }
+
+  @Test
+  void interruptionIsNoFaultOfTheNetwork() {
+    Thread command = Thread.currentThread();
+    try (MockWebServer aws =
+        LoopbackServer.start(
+            Optional.empty(),
+            _ -> {
+              command.interrupt();
+              return new MockResponse.Builder().code(400).build();
+            })) {
+      System.setProperty(ENDPOINT, aws.url("/").toString());
+      try {
+        assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
+      } finally {
+        Thread.interrupted();
+        System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());
+      }
+    }
+    assertThat(cli.err()).isEqualTo("Interrupted.\n");
+  }
+
+  @Test
+  void expiredTokenNeedsALogin() {
+    variables.put("VAULT_TOKEN", "expired");
+    cli = new TestCommandLine(variables);
+    assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).startsWith("Your token couldn't be checked. Log in");
   }
 
   @Test
@@ -218,7 +260,7 @@ final class SetupIT {
     "role, 'token_no_default_policy, token_ttl, secret_id_num_uses'",
     "method, another kind of login method",
     "secret, has no valid login",
-    "secret ID, has no valid login",
+    "secret ID, 'with --force-delete-without-recovery, and run setup and sam deploy again'",
     "deleted, marked for deletion"
   })
   void otherContentIsNeverReplaced(String what, String message) throws IOException {
@@ -294,6 +336,19 @@ final class SetupIT {
         .contains("secretsmanager:CreateSecret", "this permission", "run the command again");
     assertThat(admin.statusOf(ROLE + "/secret-id?list=true")).contains(404);
     assertThat(setUp(YES)).as(cli.err()).isZero();
+  }
+
+  /** A plain "sam deploy" would deploy the stack of the first cluster. */
+  @Test
+  void checkBeforeTheDeploymentNamesNoWrongCommand() {
+    System.setProperty("aws.endpointUrlCloudFormation", LocalAws.shared().endpoint().toString());
+    assertThat(
+            cli.run(
+                List.of(), "check", "--config-file", file.toString(), "--config-env", "staging"))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err())
+        .contains(stack + "-staging: doesn't exist in eu-central-1")
+        .doesNotContain("'sam deploy'");
   }
 
   @Test

@@ -2,20 +2,23 @@ package vaultsnapshot.cli.setup;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
 
 /** The Region and the profile of a stack. */
 public record AwsAccount(String region, Optional<String> profile) {
@@ -41,24 +44,29 @@ public record AwsAccount(String region, Optional<String> profile) {
     }
   }
 
-  /** Returns a client that the caller must close. */
-  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C client(B builder) {
-    profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
-    return builder
-        .region(Region.of(region))
-        .httpClientBuilder(AwsHttpClients.builder().socketTimeout(SOCKET_TIMEOUT))
-        .build();
+  /** Returns the options that send the AWS CLI to the same account and Region. */
+  public String cliOptions() {
+    return profile.map(name -> "--profile " + Printable.shellWord(name) + " ").orElse("")
+        + "--region "
+        + Printable.shellWord(region);
   }
 
   /**
-   * Sends a request, and explains its failure.
+   * Sends a request with a client of its own, and explains its failure.
    *
    * @param action the permission that the request needs
    */
-  <T> T call(String action, Supplier<T> request) throws ExplainedException {
+  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
+      T call(B builder, String action, Function<C, T> request) throws ExplainedException {
+    profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
+    builder
+        .region(Region.of(region))
+        .httpClientBuilder(AwsHttpClients.builder().socketTimeout(SOCKET_TIMEOUT));
     String failed = "%s in %s failed: ".formatted(action, region);
-    try {
-      return request.get();
+    try (C client = builder.build()) {
+      return request.apply(client);
+    } catch (AbortedException interrupted) {
+      throw new ExplainedException("Interrupted.", interrupted);
     } catch (AwsServiceException error) {
       AwsAnswer answer = new AwsAnswer(error);
       boolean denied = error.statusCode() == 403 || answer.code().startsWith("AccessDenied");
@@ -73,7 +81,8 @@ public record AwsAccount(String region, Optional<String> profile) {
         throw new InvalidInputException("Settings", setting.get());
       }
       throw new ExplainedException(
-          failed + Failures.sentence(failure) + " Check your network and HTTPS_PROXY.", failure);
+          failed + Failures.sentence(failure) + " Check the Region, your network and HTTPS_PROXY.",
+          failure);
     }
   }
 }

@@ -1,9 +1,11 @@
 package vaultsnapshot.cli.setup;
 
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.arns.Arn;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretResponse;
 import software.amazon.awssdk.services.secretsmanager.model.ResourceNotFoundException;
 import vaultsnapshot.core.config.ClusterSecret;
@@ -54,19 +56,16 @@ record LoginSecret(AwsAccount account, String id) {
 
   /** Returns the ARN if the secret exists. */
   Optional<String> find() throws ExplainedException {
-    Optional<DescribeSecretResponse> found;
-    try (SecretsManagerClient client = client()) {
-      found =
-          account.call(
-              "secretsmanager:DescribeSecret",
-              () -> {
-                try {
-                  return Optional.of(client.describeSecret(request -> request.secretId(id)));
-                } catch (ResourceNotFoundException missing) {
-                  return Optional.empty();
-                }
-              });
-    }
+    Optional<DescribeSecretResponse> found =
+        call(
+            "DescribeSecret",
+            client -> {
+              try {
+                return Optional.of(client.describeSecret(request -> request.secretId(id)));
+              } catch (ResourceNotFoundException missing) {
+                return Optional.empty();
+              }
+            });
     if (found.map(DescribeSecretResponse::deletedDate).isPresent()) {
       throw new InvalidInputException(
           "The AWS secret " + id,
@@ -76,36 +75,30 @@ record LoginSecret(AwsAccount account, String id) {
   }
 
   /** Returns nothing if the content is no login. */
-  Optional<ClusterSecret> read() throws ExplainedException {
-    try (SecretsManagerClient client = client()) {
-      String text =
-          account.call(
-              "secretsmanager:GetSecretValue",
-              () -> SecretStore.text(client.getSecretValue(request -> request.secretId(id))));
-      Problems problems = new Problems();
-      return Optional.of(ClusterSecret.read(text, key -> key, problems))
-          .filter(_ -> problems.found().isEmpty());
-    }
+  Optional<Login> read() throws ExplainedException {
+    String text =
+        SecretStore.text(
+            call("GetSecretValue", client -> client.getSecretValue(get -> get.secretId(id))));
+    Problems problems = new Problems();
+    return Optional.of(ClusterSecret.read(text, key -> key, problems).login())
+        .filter(_ -> problems.found().isEmpty());
   }
 
   /** Returns the ARN. AWS refuses this if the secret exists. */
   String create(Secret content, String cluster) throws ExplainedException {
-    try (SecretsManagerClient client = client()) {
-      return account.call(
-          "secretsmanager:CreateSecret",
-          () ->
-              client
-                  .createSecret(request ->
-                      request
-                          .name(id)
-                          .description("The login for backups of the Vault cluster " + cluster)
-                          .secretString(content.value()))
-                  .arn());
-    }
+    CreateSecretRequest request =
+        CreateSecretRequest.builder()
+            .name(id)
+            .description("The login for backups of the Vault cluster " + cluster)
+            .secretString(content.value())
+            .build();
+    return call("CreateSecret", client -> client.createSecret(request)).arn();
   }
 
-  private SecretsManagerClient client() {
+  private <T> T call(String action, Function<SecretsManagerClient, T> request)
+      throws ExplainedException {
     String region = Arn.tryFromString(id).flatMap(Arn::region).orElse(account.region());
-    return new AwsAccount(region, account.profile()).client(SecretsManagerClient.builder());
+    return new AwsAccount(region, account.profile())
+        .call(SecretsManagerClient.builder(), "secretsmanager:" + action, request);
   }
 }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import vaultsnapshot.cli.setup.SetupPlan.Part;
-import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.VaultAddressParser;
@@ -67,13 +67,11 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       missing.add(Part.SECRET);
       LoginSecret.cas(vault);
     } else {
-      Optional<ClusterSecret> content = new LoginSecret(account, secret.get()).read();
-      if (missing.contains(Part.ROLE)
-          || content.isEmpty()
-          || !role.accepts(content.get().login())) {
+      Optional<Login> login = new LoginSecret(account, secret.get()).read();
+      if (missing.contains(Part.ROLE) || login.isEmpty() || !role.accepts(login.get())) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),
-            "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If nothing needs the secret, delete it."
+            "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are right and nothing else needs the secret, delete it with --force-delete-without-recovery, and run setup and sam deploy again."
                 .formatted(request.role()));
       }
       wanted.put(SamConfig.SECRET, secret.get());
@@ -91,6 +89,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
             wanted,
             addresses,
             keepsAddresses ? List.of() : findNodes(),
+            config.isUsed() ? Map.of() : findShared(config, addresses),
             wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty());
     // Problems of the file must show before anything is created.
     Path file = request.file().toRealPath();
@@ -120,6 +119,17 @@ public record Setup(VaultSession admin, VaultSettings vault) {
                 .find()
             : Optional.empty();
     return named.isPresent() ? named : new LoginSecret(account, SetupRequest.stack(config)).find();
+  }
+
+  private static Map<URI, String> findShared(SamConfig config, List<URI> addresses)
+      throws InvalidInputException {
+    Map<URI, String> shared = new TreeMap<>();
+    for (SamConfig other : config.used()) {
+      parse(other.parameters().getOrDefault("VaultAddr", "")).stream()
+          .filter(addresses::contains)
+          .forEach(address -> shared.put(address, other.environment()));
+    }
+    return shared;
   }
 
   /** Returns the nodes' own addresses that a function can use. Vault lists them since 1.10. */
@@ -182,7 +192,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     } catch (IOException failure) {
       throw new ExplainedException(
           Failures.sentence(failure)
-              + " The setup isn't complete. Fix this and run the command again: it keeps what it has created.",
+              + " The setup isn't complete. You can run the command again: it keeps what it has created.",
           failure);
     }
   }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param parameters the template's values that change, without the ARN of a new secret
  * @param addresses those that the function will use
  * @param nodes more addresses that the user can choose
+ * @param shared the addresses of a new stack that another environment has too, with its name
  * @param hasSubnets whether the function will run in subnets
  */
 public record SetupPlan(
@@ -29,6 +30,7 @@ public record SetupPlan(
     Map<String, String> parameters,
     List<URI> addresses,
     List<URI> nodes,
+    Map<URI, String> shared,
     boolean hasSubnets) {
   /** The parts of the function's login. */
   public enum Part {
@@ -53,7 +55,7 @@ public record SetupPlan(
     Map<String, String> changed = new LinkedHashMap<>(parameters);
     changed.put("VaultAddr", join(all));
     return new SetupPlan(
-        request, config, account, missing, secretArn, changed, all, List.of(), hasSubnets);
+        request, config, account, missing, secretArn, changed, all, List.of(), shared, hasSubnets);
   }
 
   public static String join(List<URI> addresses) {

@@ -14,10 +14,12 @@ import vaultsnapshot.cli.setup.SetupPlan.Part;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /** The function's AppRole and its policy. Snapshots exist only in the root namespace. */
 record SnapshotRole(VaultSession admin, String name) {
@@ -123,7 +125,7 @@ record SnapshotRole(VaultSession admin, String name) {
       throws IOException, InterruptedException {
     List<String> denied = new ArrayList<>();
     for (String path : paths) {
-      if (admin.capabilities(path).stream().noneMatch(has -> has.matches("root|" + capability))) {
+      if (capabilities(path).stream().noneMatch(has -> has.matches("root|" + capability))) {
         denied.add(path);
       }
     }
@@ -131,6 +133,20 @@ record SnapshotRole(VaultSession admin, String name) {
       throw new ExplainedException(
           "Your token lacks the capability %s for %s. Nothing was changed. Log in to the root namespace as an administrator."
               .formatted(capability.replace("|", " or "), String.join(", ", denied)));
+    }
+  }
+
+  private List<String> capabilities(String path) throws IOException, InterruptedException {
+    try {
+      return admin.capabilities(path);
+    } catch (VaultException failure) {
+      // This is the first request with the token, so an expired one ends here.
+      throw failure.canRetry()
+          ? failure
+          : new ExplainedException(
+              "Your token couldn't be checked. Log in to the root namespace as an administrator. "
+                  + Failures.sentence(failure),
+              failure);
     }
   }
 

@@ -12,7 +12,7 @@ import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.lambda.LambdaClient;
-import software.amazon.awssdk.services.lambda.model.InvokeResponse;
+import software.amazon.awssdk.services.lambda.model.InvokeRequest;
 import software.amazon.awssdk.services.sns.SnsClient;
 import software.amazon.awssdk.services.sns.model.Subscription;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -57,36 +57,36 @@ public record StackCheck(AwsAccount account, String stack) {
   }
 
   public Report run() throws ExplainedException {
-    try (CloudFormationClient stacks = account.client(CloudFormationClient.builder())) {
-      Map<String, String> values = readValues(stacks);
-      String function = values.getOrDefault("SnapshotFunction", "");
-      JsonObject answer = invoke(function);
-      List<Finding> findings = new ArrayList<>(findings(answer));
-      findings.add(checkMail(stacks, values));
-      findings.sort(Comparator.comparing(Finding::result));
-      return new Report(
-          function,
-          values.getOrDefault("BucketName", ""),
-          values.getOrDefault("ClusterName", ""),
-          Json.flag(answer, "passed").orElse(false),
-          findings);
-    }
+    Map<String, String> values = readValues();
+    String function = values.getOrDefault("SnapshotFunction", "");
+    JsonObject answer = invoke(function);
+    List<Finding> findings = new ArrayList<>(findings(answer));
+    findings.add(checkMail(values));
+    findings.sort(Comparator.comparing(Finding::result));
+    return new Report(
+        function,
+        values.getOrDefault("BucketName", ""),
+        values.getOrDefault("ClusterName", ""),
+        Json.flag(answer, "passed").orElse(false),
+        findings);
   }
 
   /** Returns the stack's parameters and outputs. */
-  private Map<String, String> readValues(CloudFormationClient stacks) throws ExplainedException {
+  private Map<String, String> readValues() throws ExplainedException {
     Stack found;
     try {
       found =
           account.call(
+              CloudFormationClient.builder(),
               "cloudformation:DescribeStacks",
-              () -> stacks.describeStacks(request -> request.stackName(stack)).stacks().getFirst());
+              stacks ->
+                  stacks.describeStacks(request -> request.stackName(stack)).stacks().getFirst());
     } catch (ExplainedException failure) {
       // CloudFormation has no error code for this.
       throw failure.getMessage().contains("does not exist")
           ? new InvalidInputException(
               "The stack " + stack,
-              "doesn't exist in %s. Run 'sam deploy', or check the Region and your AWS profile."
+              "doesn't exist in %s. Deploy it, or check the Region and your AWS profile."
                   .formatted(account.region()))
           : failure;
     }
@@ -98,22 +98,24 @@ public record StackCheck(AwsAccount account, String stack) {
     found.outputs().forEach(one -> values.put(one.outputKey(), one.outputValue()));
     if (!values.containsKey("SnapshotFunction")) {
       throw new ExplainedException(
-          "The stack %s has no output SnapshotFunction. Its status is %s. Run 'sam deploy' until it succeeds."
+          "The stack %s has no output SnapshotFunction. Its status is %s. Deploy it again."
               .formatted(stack, found.stackStatusAsString()));
     }
     return values;
   }
 
   private JsonObject invoke(String function) throws ExplainedException {
-    try (LambdaClient lambda = account.client(LambdaClient.builder())) {
-      InvokeResponse response =
-          account.call(
-              "lambda:InvokeFunction",
-              () ->
-                  lambda.invoke(request ->
-                      request.functionName(function).payload(SdkBytes.fromUtf8String(EVENT))));
-      return Json.object(response.payload().asUtf8String()).orElseGet(JsonObject::new);
-    }
+    InvokeRequest request =
+        InvokeRequest.builder()
+            .functionName(function)
+            .payload(SdkBytes.fromUtf8String(EVENT))
+            .build();
+    SdkBytes answer =
+        account.call(
+            LambdaClient.builder(),
+            "lambda:InvokeFunction",
+            lambda -> lambda.invoke(request).payload());
+    return Json.object(answer.asUtf8String()).orElseGet(JsonObject::new);
   }
 
   /** A function that failed answers with an error instead of checks. */
@@ -144,24 +146,15 @@ public record StackCheck(AwsAccount account, String stack) {
         .orElse(Result.WARNING);
   }
 
-  private Finding checkMail(CloudFormationClient stacks, Map<String, String> values) {
-    try (SnsClient sns = account.client(SnsClient.builder())) {
+  private Finding checkMail(Map<String, String> values) {
+    try {
       String given = values.getOrDefault("AlarmTopicArn", "");
-      String topic =
-          !given.isEmpty()
-              ? given
-              : account.call(
-                  "cloudformation:DescribeStackResource",
-                  () ->
-                      stacks
-                          .describeStackResource(
-                              request -> request.stackName(stack).logicalResourceId("AlarmTopic"))
-                          .stackResourceDetail()
-                          .physicalResourceId());
+      String topic = given.isEmpty() ? ownTopic() : given;
       List<Subscription> all =
           account.call(
+              SnsClient.builder(),
               "sns:ListSubscriptionsByTopic",
-              () ->
+              sns ->
                   sns
                       .listSubscriptionsByTopicPaginator(request -> request.topicArn(topic))
                       .subscriptions()
@@ -173,7 +166,7 @@ public record StackCheck(AwsAccount account, String stack) {
         if (email.isEmpty()) {
           states.add(one.subscriptionArn());
         } else if (email.equalsIgnoreCase(one.endpoint())) {
-          states.add(isPending(sns, one.subscriptionArn()) ? PENDING : one.subscriptionArn());
+          states.add(isPending(one.subscriptionArn()) ? PENDING : one.subscriptionArn());
         }
       }
       return mail(email, topic, states);
@@ -182,23 +175,34 @@ public record StackCheck(AwsAccount account, String stack) {
     }
   }
 
+  private String ownTopic() throws ExplainedException {
+    return account.call(
+        CloudFormationClient.builder(),
+        "cloudformation:DescribeStackResource",
+        stacks ->
+            stacks
+                .describeStackResource(get -> get.stackName(stack).logicalResourceId("AlarmTopic"))
+                .stackResourceDetail()
+                .physicalResourceId());
+  }
+
   /** LocalStack lists an ARN also before the confirmation. */
-  private boolean isPending(SnsClient sns, String arn) throws ExplainedException {
+  private boolean isPending(String arn) throws ExplainedException {
     return arn.startsWith("arn:")
-        && "true"
-            .equals(
-                account.call(
-                    "sns:GetSubscriptionAttributes",
-                    () ->
-                        sns.getSubscriptionAttributes(request -> request.subscriptionArn(arn))
-                            .attributes()
-                            .get(PENDING)));
+        && account.call(
+            SnsClient.builder(),
+            "sns:GetSubscriptionAttributes",
+            sns ->
+                sns.getSubscriptionAttributes(request -> request.subscriptionArn(arn))
+                    .attributes()
+                    .getOrDefault(PENDING, "")
+                    .equals("true"));
   }
 
   /**
    * @param states for each subscription its ARN, {@code PendingConfirmation} or {@code Deleted}
    */
-  static Finding mail(String email, String topic, List<String> states) {
+  Finding mail(String email, String topic, List<String> states) {
     boolean confirmed = states.stream().anyMatch(state -> state.startsWith("arn:"));
     String text;
     if (email.isEmpty()) {
@@ -213,8 +217,8 @@ public record StackCheck(AwsAccount account, String stack) {
       text = email + " gets no alarms yet. Click the link in the mail from AWS Notifications.";
     } else {
       text =
-          "%s gets no alarms, because its subscription has expired or was ended. Run: aws sns subscribe --protocol email --topic-arn %s --notification-endpoint %s"
-              .formatted(email, topic, Printable.shellWord(email));
+          "%s gets no alarms, because its subscription has expired or was ended. Run: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
+              .formatted(email, account.cliOptions(), topic, Printable.shellWord(email));
     }
     return new Finding(confirmed ? Result.PASSED : Result.FAILED, MAIL, text);
   }

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,12 +38,14 @@ final class StackCheckTest {
   @CsvSource({
     "a@example.com, arn:1, PASSED, has confirmed",
     "a@example.com, PendingConfirmation, FAILED, Click the link",
-    "a@example.com, Deleted, FAILED, aws sns subscribe",
+    "a@example.com, Deleted, FAILED, aws sns subscribe --profile ops --region eu-west-1 --protocol",
     "'', arn:1, PASSED, has a confirmed subscription",
     "'', PendingConfirmation, FAILED, reach nobody"
   })
   void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
-    Finding finding = StackCheck.mail(email, "topic", List.of(state));
+    Finding finding =
+        new StackCheck(new AwsAccount("eu-west-1", Optional.of("ops")), "stack")
+            .mail(email, "topic", List.of(state));
     assertThat(finding.result()).isEqualTo(result);
     assertThat(finding.text()).contains(text);
   }
