@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.selection.CatalogConnection;
-import vaultsnapshot.cli.selection.KmsKeyChange;
+import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -19,7 +19,6 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
-import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
@@ -103,7 +102,7 @@ final class RestoreCommand implements Callable<Integer> {
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
-      TargetCluster target = readTarget(cluster);
+      TargetCluster target = TargetCluster.read(cluster);
       if (newCluster) {
         target.requireNew();
       }
@@ -127,15 +126,6 @@ final class RestoreCommand implements Callable<Integer> {
       Replacement plain = new PlainRestore(comparison, upload, snapshot.sizeBytes());
       return askAndRestore(
           cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, plain));
-    }
-  }
-
-  private static TargetCluster readTarget(VaultSession cluster)
-      throws IOException, InterruptedException {
-    try {
-      return TargetCluster.read(cluster);
-    } catch (DamagedArchiveException damaged) {
-      throw damaged.ofRunningCluster();
     }
   }
 
@@ -192,7 +182,7 @@ final class RestoreCommand implements Callable<Integer> {
   private OpenSnapshot unseal(SnapshotUnsealer unsealer, TemporarySnapshot file)
       throws IOException, InterruptedException {
     SealedSnapshot sealed = file.read();
-    KmsKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
+    SealKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
     return unsealer.unseal(sealed, "the snapshot's unseal key");
   }
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.RecoverDialog.Outcome;
-import vaultsnapshot.cli.selection.KmsKeyChange;
 import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -74,7 +74,7 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
       return dialog.unsealer().unsealWith(sealed, presentKeys.get());
     }
     Optional<String> otherKey =
-        KmsKeyChange.describe(dialog.context(), file.location(), sealed.seal());
+        SealKeyChange.describe(dialog.context(), file.location(), sealed.seal());
     if (otherKey.isPresent() && dialog.dryRun()) {
       dialog.context().print(otherKey.get());
     } else if (otherKey.isPresent()

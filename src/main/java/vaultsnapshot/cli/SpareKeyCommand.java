@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.KeyPrompt;
-import vaultsnapshot.cli.selection.KmsKeyChange;
+import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.SnapshotUnsealer;
@@ -34,7 +35,7 @@ import vaultsnapshot.recovery.contents.SpareKeyMaker;
     mixinStandardHelpOptions = true,
     header = "Let the recovery keys open snapshots if the KMS key is lost.",
     description =
-        "For clusters that unseal with AWS KMS. The command reads a snapshot while KMS works, asks for the recovery keys, encrypts the root key with them, and stores it in the cluster's folder. Run it again after each rekey.")
+        "For clusters that unseal with AWS KMS. The command reads a snapshot while KMS works, asks for the recovery keys, encrypts the root key with them, and stores it in the cluster's folder. After each rekey, take a backup and run it again.")
 final class SpareKeyCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -90,17 +91,17 @@ final class SpareKeyCommand implements Callable<Integer> {
 
   private SpareKey make(SealedSnapshot sealed) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(sealed.seal());
-    KmsKeyChange.describe(context, sealed.location(), sealed.seal()).ifPresent(context::print);
+    SealKeyChange.describe(context, sealed.location(), sealed.seal()).ifPresent(context::print);
     try (SnapshotUnsealer unsealer = new SnapshotUnsealer(context);
         OpenSnapshot opened = unsealer.unsealWithSeal(sealed, "unseal key");
         SpareKeyMaker maker = new SpareKeyMaker(opened)) {
-      context.print(warning(maker.threshold()));
+      context.print(warning(maker.threshold(), sealed.takenAt()));
       return new KeyPrompt(context, "recovery key", List.of(maker.threshold()))
           .ask(shares -> maker.make(shares, context.clock().instant()));
     }
   }
 
-  private static String warning(int threshold) {
+  private static String warning(int threshold, Instant takenAt) {
     return """
     A spare key changes who can read this cluster's secrets:
       - Any %d of the recovery keys, a snapshot and the spare key open every secret, without KMS.
@@ -108,9 +109,10 @@ final class SpareKeyCommand implements Callable<Integer> {
         both 'vault operator rotate' and a rekey of the root key. Even then, they open each entry that
         wasn't written again.
       - It doesn't help if the KMS key of the bucket is lost.
+    It fits the cluster's keys of %s. After a later rekey, take a backup first.
     To create it, enter the recovery keys. To stop, press Ctrl-C.\
     """
-        .formatted(threshold);
+        .formatted(threshold, takenAt);
   }
 
   private String store(TemporarySnapshot snapshot, SpareKey spare)

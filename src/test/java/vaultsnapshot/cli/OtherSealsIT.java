@@ -45,6 +45,12 @@ final class OtherSealsIT {
         unsealer.admin().post("team/seals/keys/old/rotate");
         assertThat(succeed(cli(old, transit, "old").run("diff", snapshot)).out())
             .contains("kv/other");
+        KvStore kv = new KvStore(old.admin(), "kv");
+        kv.delete("db");
+        succeed(
+            cli(old, transit, "old")
+                .answer(List.of("yes"), "recover", "kv/db", "--snapshot", snapshot));
+        assertThat(kv.read("db")).contains(SECRET);
       }
       try (LocalCluster target = sealedBy(Product.OPENBAO, transit, "new")) {
         errorsFitTheSeal(target, transit, snapshot);
@@ -69,7 +75,8 @@ final class OtherSealsIT {
   private void errorsFitTheSeal(LocalCluster target, Map<String, String> transit, String snapshot) {
     Result wrongKey = cli(target, transit, "new").run("verify", snapshot, "--decrypt");
     assertThat(wrongKey.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(wrongKey.err()).contains(snapshot + " has the seal 'transit'", "This isn't its key");
+    assertThat(wrongKey.err())
+        .contains(snapshot + " has the seal 'transit'", "This isn't its key", PREFIX + "KEY_NAME");
 
     Map<String, String> denied = new HashMap<>(transit);
     denied.put(PREFIX + "TOKEN", "expired-token");

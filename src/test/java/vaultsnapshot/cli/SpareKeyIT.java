@@ -8,9 +8,11 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -41,6 +43,7 @@ import vaultsnapshot.support.servers.Product;
 final class SpareKeyIT {
   private static final String KMS_KEY = "key-that-gets-lost";
   private static final Map<String, String> SECRET = Map.of("password", "survives");
+  private static final String REPLACED = "The cluster's recovery keys may have been replaced";
   private static final LocalAws AWS = LocalAws.shared();
   private static final String BUCKET = "spare-" + UUID.randomUUID();
 
@@ -76,7 +79,13 @@ final class SpareKeyIT {
         .contains("There is no spare key in s3://", "run 'vault-snapshot spare-key'");
     Result wrong = cli.answer(OpenableSnapshots.shares(), "spare-key");
     assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(wrong.out()).contains("Any 2 of the recovery keys", "can't take this back");
+    assertThat(wrong.out())
+        .contains(
+            "Any 2 of the recovery keys",
+            "can't take this back",
+            "'vault operator rotate' and a rekey",
+            "KMS key of the bucket",
+            "After a later rekey, take a backup first");
     assertThat(wrong.err()).contains("These aren't the recovery keys");
     assertThat(AWS.s3().listObjectsV2(list -> list.bucket(BUCKET)).contents()).hasSize(2);
 
@@ -87,7 +96,7 @@ final class SpareKeyIT {
 
     Result rehearsal = succeed(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms"));
     assertThat(rehearsal.out()).contains("entries decrypted");
-    assertThat(rehearsal.err()).doesNotContain("Decrypting with KMS");
+    assertThat(rehearsal.err()).doesNotContain("Decrypting with KMS", "replaced");
     assertThat(succeed(cli.run("verify", "--decrypt")).err()).doesNotContain("spare key");
     assertThat(auditOfSpareKeys()).isEmpty();
   }
@@ -102,15 +111,20 @@ final class SpareKeyIT {
     newRecoveryKeys = rekey("sys/rekey-recovery-key", 3, recoveryKeys).strings("keys_base64");
     succeed(cli.run("snapshot", "--label", "c"));
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("recovery keys may have");
-    succeed(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms"));
+    assertThat(succeed(rehearse(recoveryKeys)).err()).contains(REPLACED);
+    assertThat(rehearse(newRecoveryKeys).err()).contains("open no spare key", REPLACED);
 
     rekey("sys/rekey", 1, newRecoveryKeys);
     succeed(cli.run("snapshot", "--label", "d"));
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("root key or KMS key");
-    assertThat(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms").err())
-        .contains("These recovery keys are right, but their spare key has another root key");
+    assertThat(rehearse(recoveryKeys).err())
+        .contains("their spare key has another root key", "If KMS still works, run");
 
     succeed(cli.answer(newRecoveryKeys, "spare-key"));
+    assertThat(rehearse(recoveryKeys).err())
+        .contains("Enter those that were valid at")
+        .doesNotContain("Use a snapshot");
+    assertThat(rehearse(List.of()).err()).contains("recovery key 1 of 2 or 3");
     assertThat(auditOfSpareKeys()).isEmpty();
   }
 
@@ -135,7 +149,23 @@ final class SpareKeyIT {
     assertThat(read.err())
         .contains("enable the key", "accidents but not forgery", "S3 stored this object at 20");
     succeed(cli.answer(newRecoveryKeys, "usage"));
-    succeed(cli.answer(newRecoveryKeys, "diff", "newest", "newest"));
+    assertThat(
+            succeed(cli.answer(lines(newRecoveryKeys, recoveryKeys), "diff", oldSnapshot, "newest"))
+                .err())
+        .containsOnlyOnce("enable the key")
+        .contains("Using a spare key for the snapshot " + oldSnapshot);
+    Map<String, String> withServer = new HashMap<>(cli.variables());
+    withServer.put("PATH", Product.VAULT.program().getParent() + ":" + System.getenv("PATH"));
+    succeed(
+        new CommandRunner(withServer)
+            .answer(
+                newRecoveryKeys,
+                "open",
+                "newest",
+                "--",
+                "sh",
+                "-c",
+                "vault kv get kv/db | grep -q survives"));
 
     // The older spare key, with its own number of keys, opens the older snapshot.
     succeed(cli.answer(recoveryKeys, "verify", oldSnapshot, "--decrypt"));
@@ -148,21 +178,43 @@ final class SpareKeyIT {
   @Test
   @Order(5)
   void clusterComesBackWithAnotherSeal() {
-    try (LocalCluster target = LocalCluster.start(Product.VAULT, 1, "new-key")) {
+    try (LocalCluster target = LocalCluster.start(Product.VAULT, 1)) {
+      CommandRunner cli = cli(target);
+      List<String> own = target.keys().unsealKeys().subList(0, 2);
+      KvStore kv = new BaoSetup(target.admin()).kv("kv");
+      succeed(cli.answer(lines(newRecoveryKeys, List.of("yes")), "recover", "kv/db"));
+      assertThat(kv.read("db")).contains(SECRET);
+      kv.delete("db");
+
       succeed(
-          cli(target)
-              .answer(
-                  newRecoveryKeys,
-                  "restore",
-                  "newest",
-                  "--move",
-                  "--no-backup",
-                  "--confirm",
-                  "127.0.0.1"));
+          cli.answer(
+              lines(newRecoveryKeys, own),
+              "restore",
+              "newest",
+              "--move",
+              "--no-backup",
+              "--confirm",
+              "127.0.0.1"));
       target.leader().kill();
       target.startNode(target.nodes().getFirst());
-      assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
+      kv = new KvStore(target.admin(), "kv");
+      assertThat(kv.read("db")).contains(SECRET);
+
+      // The new cluster's keys decrypt the old snapshots, but can't vouch for them.
+      kv.write("later", SECRET);
+      assertThat(cli.answer(own, "diff", "newest").err())
+          .contains("Expected the snapshot's recovery key");
+      assertThat(succeed(cli.answer(lines(own, newRecoveryKeys), "diff", "newest")).out())
+          .contains("+ kv/later");
     }
+  }
+
+  private static Result rehearse(List<String> keys) {
+    return cli.answer(keys, "verify", "--decrypt", "--without-kms");
+  }
+
+  private static List<String> lines(List<String> first, List<String> then) {
+    return Stream.concat(first.stream(), then.stream()).toList();
   }
 
   private static BaoAnswer rekey(String path, int count, List<String> keys) {

@@ -75,7 +75,9 @@ public record KeyPrompt(CommandContext context, String keyName, List<Integer> th
                   : wrong.getMessage();
           if (terminal) {
             context.note(
-                message + (keys.mayNeedMore() ? " Another spare key needs more keys." : ""));
+                keys.mayNeedMore()
+                    ? "These keys are too few for some spare keys, and the others didn't open the snapshot."
+                    : message);
           } else if (keys.mayNeedMore()) {
             tried = ". " + withoutPeriod(message);
           } else {

@@ -70,10 +70,9 @@ public final class SnapshotUnsealer implements AutoCloseable {
       if (!snapshot.seal().isKms()) {
         throw unavailable;
       }
-      SpareKeys spares = spare.find(snapshot, unavailable.getMessage());
-      if (!spares.kmsWorks(service(snapshot.seal()))) {
-        context.note(unavailable.getMessage());
-        return spare.unseal(snapshot, spares);
+      Optional<OpenSnapshot> opened = insteadOfKms(snapshot, unavailable.getMessage());
+      if (opened.isPresent()) {
+        return opened.get();
       }
     }
     try {
@@ -84,6 +83,19 @@ public final class SnapshotUnsealer implements AutoCloseable {
           "the cluster's KMS key works, but not for %s. So no spare key is used. Use another snapshot."
               .formatted(Printable.line(snapshot.location())));
     }
+  }
+
+  /** Uses a spare key, or returns nothing if the cluster's KMS key works after all. */
+  private Optional<OpenSnapshot> insteadOfKms(SealedSnapshot snapshot, String failure)
+      throws IOException, InterruptedException {
+    SpareKeys spares = spare.find(snapshot, failure);
+    if (spares.kmsWorks(services.of(snapshot.seal()))) {
+      return Optional.empty();
+    }
+    if (!spare.hasKeys()) {
+      context.note(failure);
+    }
+    return Optional.of(spare.unseal(snapshot, spares));
   }
 
   /** Decrypts a snapshot as if its KMS key was lost. The caller closes it. */
@@ -106,7 +118,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       opened =
           seal.hasEnteredKeys()
               ? unsealWithEnteredKeys(snapshot, keyName)
-              : snapshot.unseal(service(seal));
+              : snapshot.unseal(services.of(seal));
     } catch (UnavailableKeyException | WrongKeyException failure) {
       throw new UnavailableKeyException(
           Printable.line(
@@ -120,19 +132,11 @@ public final class SnapshotUnsealer implements AutoCloseable {
     }
     if (!opened.isAuthentic()) {
       context.note(
-          "The snapshot's checksums are sealed with another KMS key than its data. If the cluster never had both keys, the snapshot is forged.");
+          "The snapshot's checksums are sealed with another key than its data. If the cluster never had both keys, the snapshot is forged.");
     }
     lastKeys.forEach(key -> Arrays.fill(key, (byte) 0));
     lastKeys = opened.unsealKeys().stream().map(byte[]::clone).toList();
     return opened;
-  }
-
-  private SealKeyUnwrapper service(Seal seal) throws UnavailableKeyException {
-    return services
-        .of(seal)
-        .orElseThrow(() ->
-            new UnavailableKeyException(
-                "Only %s are supported.".formatted(SealServices.SUPPORTED)));
   }
 
   private OpenSnapshot unsealWithEnteredKeys(SealedSnapshot snapshot, String keyName)
@@ -179,9 +183,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       throws IOException, InterruptedException {
     OpenSnapshot opened;
     try {
-      opened =
-          older.unsealWith(
-              present, services.of(older.seal()).orElseGet(SealKeyUnwrapper::unavailable));
+      opened = older.unsealWith(present, services.of(older.seal()));
     } catch (UnavailableKeyException unavailable) {
       if (older.seal().isStatic()) {
         byte[] key = staticKey(older, older.staticKeyIds().getLast(), "the snapshot's unseal key");
@@ -195,10 +197,11 @@ public final class SnapshotUnsealer implements AutoCloseable {
         // KMS didn't open the present snapshot either.
         return unseal(older, "unseal key");
       }
-      throw new UnavailableKeyException(
+      String failure =
           "The snapshot %s can't be checked for changes. %s"
-              .formatted(Printable.line(older.location()), unavailable.getMessage()),
-          unavailable);
+              .formatted(Printable.line(older.location()), unavailable.getMessage());
+      return (older.seal().isKms() ? insteadOfKms(older, failure) : Optional.<OpenSnapshot>empty())
+          .orElseThrow(() -> new UnavailableKeyException(failure, unavailable));
     }
     if (!opened.isAuthentic()) {
       context.note(

@@ -15,6 +15,7 @@ import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.SpareKeys;
@@ -97,6 +98,11 @@ final class SpareKeyUnsealer implements AutoCloseable {
     }
   }
 
+  /** Returns whether a spare key has opened a snapshot before. */
+  boolean hasKeys() {
+    return !lastKeys.isEmpty();
+  }
+
   /** Decrypts a snapshot, and says what that leaves unchecked. The caller closes it. */
   OpenSnapshot unseal(SealedSnapshot snapshot, SpareKeys spares)
       throws IOException, InterruptedException {
@@ -111,8 +117,13 @@ final class SpareKeyUnsealer implements AutoCloseable {
       }
     }
     context.note(
-        "Using a spare key. Without KMS, the sealed checksums can't be checked, so somebody could have removed entries or put older ones back. 'vault-snapshot verify' compares a snapshot with its receipt, which shows accidents but not forgery."
-            + stored);
+        "Using a spare key for the snapshot %s. Without KMS, the sealed checksums can't be checked, so somebody could have removed entries or put older ones back. 'vault-snapshot verify' compares a snapshot with its receipt, which shows accidents but not forgery.%s"
+            .formatted(Printable.line(snapshot.location()), stored));
+    if (!spares.hasRecoveryKeysOfSnapshot()) {
+      context.note(
+          "The cluster's recovery keys may have been replaced. Use the keys that were valid when a spare key was created: %s. While KMS works, create one for the present keys with 'vault-snapshot spare-key'."
+              .formatted(spares.times()));
+    }
     return new KeyPrompt(context, "the snapshot's recovery key", spares.thresholds())
         .ask(shares -> {
           OpenSnapshot opened = spares.unseal(shares);

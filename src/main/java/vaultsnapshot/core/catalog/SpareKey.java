@@ -61,7 +61,7 @@ public record SpareKey(
     }
     Fields fields = new Fields(name, json);
     return new SpareKey(
-        fields.text("createdAt", "[0-9TZ:.-]{20,30}"),
+        fields.text("createdAt", "[0-9T:.-]{19,29}Z"),
         fields.text("kmsKeyArn", SealEntries.KMS_KEY.pattern()),
         fields.base64("kmsCiphertext"),
         Json.wholeNumber(json, "threshold")

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
@@ -112,6 +113,8 @@ public record TargetCluster(
       throws IOException, InterruptedException {
     try (SnapshotDownload snapshot = cluster.download()) {
       return SnapshotOrigin.readBeginning(snapshot);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
     }
   }
 

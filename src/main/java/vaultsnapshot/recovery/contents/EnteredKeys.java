@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The unseal or recovery keys that the user entered. One can be wrong, and nothing shows which, so
@@ -126,14 +127,15 @@ public final class EnteredKeys implements AutoCloseable {
     if (isStatic) {
       return keyName;
     }
-    return thresholds.stream()
-        .filter(required -> required > keys.size())
-        .findFirst()
-        .map(required -> "%s %d of %d".formatted(keyName, keys.size() + 1, required))
-        .orElse(
-            keyName.startsWith("the ")
-                ? "another of %ss".formatted(keyName)
-                : "another " + keyName);
+    String required =
+        thresholds.stream()
+            .filter(count -> count > keys.size())
+            .map(String::valueOf)
+            .collect(Collectors.joining(" or "));
+    if (!required.isEmpty()) {
+      return "%s %d of %s".formatted(keyName, keys.size() + 1, required);
+    }
+    return keyName.startsWith("the ") ? "another of %ss".formatted(keyName) : "another " + keyName;
   }
 
   /** Returns whether {@link #open} has something to try. */

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +17,7 @@ import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
 import software.amazon.awssdk.services.kms.model.KmsInvalidStateException;
 import software.amazon.awssdk.services.kms.model.NotFoundException;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
@@ -23,10 +25,20 @@ import vaultsnapshot.core.text.Printable;
 /**
  * Decrypts with the AWS KMS key of a cluster that has auto-unseal.
  *
- * @param beforeUse receives the key's ARN before each request
+ * @param beforeUse receives the key's name before each request
  */
-public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper {
+record KmsSealKey(Consumer<String> beforeUse) implements SealServices.Service {
   private static final Pattern ARN = Pattern.compile("arn:[^:]+:kms:([a-z0-9-]+):[^:]*:.+");
+
+  @Override
+  public String type() {
+    return "awskms";
+  }
+
+  @Override
+  public Optional<String> keyChosenBy(String keyArn) {
+    return Optional.of(SealEntries.withoutReplicaRegion(keyArn));
+  }
 
   @Override
   public byte[] unwrap(String keyArn, byte[] wrappedKey) throws IOException {
@@ -82,7 +94,7 @@ public record KmsSealKey(Consumer<String> beforeUse) implements SealKeyUnwrapper
   }
 
   private byte[] decrypt(KmsClient kms, String keyArn, byte[] wrappedKey) {
-    beforeUse.accept(keyArn);
+    beforeUse.accept("KMS key " + keyArn);
     return kms.decrypt(
             request -> request.keyId(keyArn).ciphertextBlob(SdkBytes.fromByteArray(wrappedKey)))
         .plaintext()

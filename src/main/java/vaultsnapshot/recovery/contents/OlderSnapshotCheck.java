@@ -41,8 +41,7 @@ record OlderSnapshotCheck(
     if (checksums.message().needsService() && isPresent(ofChecksums)) {
       // A transit message doesn't name its key, and another key is no sign of a change.
       if (checksums.message().isTransit() && !older.rootKeyMessage().isOpenedBy(external)) {
-        throw new UnavailableKeyException(
-            "Its transit key isn't the cluster's present one. Add its name to VAULT_TRANSIT_SEAL_KEY_NAME, after a comma.");
+        throw new UnavailableKeyException(external.wrongKeyAdvice());
       }
       checksums.check(external);
       return true;
@@ -57,11 +56,20 @@ record OlderSnapshotCheck(
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();
     }
-    if (isSealedWithFormerKey()) {
-      return true;
-    }
     // A cluster that migrated to Shamir keys has no copy of them, so this one shows no migration.
-    if (present.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, present.sealKey())).isPresent()) {
+    boolean neverMigrated =
+        present.content(SHAMIR_KEY).filter(k -> Arrays.equals(k, present.sealKey())).isPresent();
+    try {
+      if (isSealedWithFormerKey()) {
+        return true;
+      }
+    } catch (UnavailableKeyException deletedOrDenied) {
+      // After a restore into a new cluster, a spare key can show that the key was the cluster's.
+      if (neverMigrated && ofRootKey.isKms()) {
+        throw deletedOrDenied;
+      }
+    }
+    if (neverMigrated) {
       throw unverifiable("it names another seal, whose key isn't available");
     }
     return false;
@@ -93,8 +101,6 @@ record OlderSnapshotCheck(
       return true;
     } catch (WrongKeyException notItsKey) {
       // A transit message doesn't name its key, so the user can have named another one.
-      return false;
-    } catch (UnavailableKeyException deletedOrDenied) {
       return false;
     }
   }

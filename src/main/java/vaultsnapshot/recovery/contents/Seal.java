@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.contents;
 
 import java.nio.ByteBuffer;
-import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.text.Printable;
 
 /**
@@ -34,6 +33,11 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return type.equals("awskms");
   }
 
+  /** Returns whether a snapshot chooses the key that decrypts it, which could be a forger's. */
+  public boolean choosesItsKey() {
+    return SealServices.keyChosenBy(this).isPresent();
+  }
+
   /** Names the key for people. Some seals store only its version. */
   public String keyName() {
     return stableKeyId().isEmpty() ? "that the snapshot's cluster had" : Printable.line(keyId);
@@ -61,12 +65,14 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
   }
 
   private String stableKeyId() {
-    return switch (type) {
-      case "awskms" -> SealEntries.withoutReplicaRegion(keyId);
-      case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
-      case "static" -> keyId;
-      // Other seals store only the key's version, which changes with each rotation.
-      default -> "";
-    };
+    return SealServices.keyChosenBy(this)
+        .orElseGet(() ->
+            switch (type) {
+              case "static" -> keyId;
+              // Its snapshots can't be decrypted, but a cluster with the same key takes them.
+              case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
+              // Other seals store only the key's version, which changes with each rotation.
+              default -> "";
+            });
   }
 }

@@ -1,50 +1,80 @@
 package vaultsnapshot.recovery.contents;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Knows which service has the key of which seal.
+ * The services outside a cluster that can have its seal's key.
  *
- * <p><b>To add a seal</b>, implement {@link SealKeyUnwrapper} as {@link KmsSealKey} and {@link
- * TransitSealKey} do, and name it in {@link #of} and {@link #SUPPORTED}. If it stores a lasting ID
- * of its key, name it in {@link Seal} too. That is also the place for seals whose keys people
- * enter.
+ * <p><b>To add a seal</b>, implement {@link Service} as {@link KmsSealKey} does, and add it to
+ * {@link #all}. Every command then opens its snapshots and restores into its clusters.
  *
  * @param variables the environment variables
  * @param beforeUse receives the name of a key before each request, such as {@code KMS key ARN}
  */
 public record SealServices(Map<String, String> variables, Consumer<String> beforeUse) {
-  /** The seals that can be decrypted, for messages. */
-  public static final String SUPPORTED = "shamir, static, awskms and transit";
+  /**
+   * All that the commands know of one seal. Creating it must be cheap, and contact nothing.
+   *
+   * <p>If the key is disabled, deleted, denied or out of reach, {@link #unwrap} throws {@link
+   * UnavailableKeyException} with advice. The commands add which snapshot or cluster is meant.
+   */
+  interface Service extends SealKeyUnwrapper {
+    /** Returns the seal's name in the server's configuration, such as {@code awskms}. */
+    String type();
 
-  /** Returns the service that has this seal's key. */
-  public Optional<SealKeyUnwrapper> of(Seal seal) {
-    return switch (seal.type()) {
-      case "awskms" -> Optional.of(new KmsSealKey(arn -> beforeUse.accept("KMS key " + arn)));
-      case "transit" -> Optional.of(new TransitSealKey(variables, beforeUse));
-      default -> Optional.empty();
-    };
+    /**
+     * Returns the key that {@link #unwrap} uses for this ID, without its version or replica. A
+     * forger can name a key of their own, so the commands compare it with that of earlier
+     * snapshots.
+     *
+     * @return nothing if the user's settings choose the key, and not the snapshot
+     */
+    Optional<String> keyChosenBy(String keyId);
+  }
+
+  private List<Service> all() {
+    return List.of(new KmsSealKey(beforeUse), new TransitSealKey(variables, beforeUse));
+  }
+
+  private Optional<Service> find(Seal seal) {
+    return all().stream().filter(service -> service.type().equals(seal.type())).findFirst();
+  }
+
+  /** Returns the service that has this seal's key. For an unknown seal, each use of it fails. */
+  public SealKeyUnwrapper of(Seal seal) {
+    return find(seal).map(SealKeyUnwrapper.class::cast).orElse(this::refuse);
+  }
+
+  private byte[] refuse(String keyId, byte[] wrappedKey) throws UnavailableKeyException {
+    throw new UnavailableKeyException(
+        "Only these seals are supported: shamir, static, %s."
+            .formatted(all().stream().map(Service::type).collect(Collectors.joining(", "))));
+  }
+
+  /** See {@link Service#keyChosenBy}, which needs no settings. */
+  static Optional<String> keyChosenBy(Seal seal) {
+    return new SealServices(Map.of(), _ -> {})
+        .find(seal)
+        .flatMap(service -> service.keyChosenBy(seal.keyId()));
+  }
+
+  /** Returns whether the user's credentials can decrypt snapshots with this seal. */
+  public boolean opens(Seal seal) {
+    try {
+      return !seal.keyId().isEmpty() && new SealedMessage(seal.rootKeyBytes()).isOpenedBy(of(seal));
+    } catch (IOException denied) {
+      return false;
+    }
   }
 
   /** The variables contain tokens. */
   @Override
   public String toString() {
-    return SUPPORTED;
-  }
-
-  /** Returns whether the user's credentials can decrypt snapshots with this seal. */
-  public boolean opens(Seal seal) {
-    Optional<SealKeyUnwrapper> service = of(seal);
-    if (service.isEmpty() || seal.keyId().isEmpty()) {
-      return false;
-    }
-    try {
-      return new SealedMessage(seal.rootKeyBytes()).isOpenedBy(service.get());
-    } catch (IOException denied) {
-      return false;
-    }
+    return "seal services";
   }
 }

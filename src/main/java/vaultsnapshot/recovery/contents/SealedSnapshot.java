@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 
@@ -142,6 +143,11 @@ public final class SealedSnapshot {
     return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
   }
 
+  /** Returns the hash of an entry in {@code core/} as it is stored. */
+  String sha256(String key) {
+    return Sha256.hex(entries.getOrDefault(key, new byte[0]));
+  }
+
   /** Returns the number of unseal keys that {@link #unseal} needs. */
   public int requiredUnsealKeys() throws IOException {
     return sealConfig()
@@ -214,10 +220,7 @@ public final class SealedSnapshot {
       throw SealedChecksums.changed();
     }
     if (decrypted.isEmpty()) {
-      throw new WrongKeyException(
-          message.isTransit()
-              ? "This isn't its key. Use the key that its cluster had when the snapshot was taken."
-              : "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them.");
+      throw new WrongKeyException(sealKey.wrongKeyAdvice());
     }
     byte[] content = decrypted.get();
     checksums.check(sealKey);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.Problems;
 
@@ -80,7 +80,7 @@ public final class SpareKeys {
             return snapshot.unsealWithRootKey(rootKey.get());
           }
         } catch (DamagedArchiveException otherRootKey) {
-          if (spare.rootKeyEntrySha256().equals(Sha256.hex(snapshot.seal().rootKeyBytes()))) {
+          if (hasRootKeyOfSnapshot(spare)) {
             throw otherRootKey;
           }
         } finally {
@@ -90,15 +90,33 @@ public final class SpareKeys {
     } finally {
       Arrays.fill(recoveryKey, (byte) 0);
     }
-    throw new WrongKeyException(
-        openedAny
-            ? "These recovery keys are right, but their spare key has another root key than the snapshot. Use a snapshot from the time of a spare key: %s."
-                .formatted(times())
-            : "These recovery keys open no spare key. Check for typing errors, and use the keys that were valid when one was created: %s. If they are right, the spare key was changed."
-                .formatted(times()));
+    throw new WrongKeyException(advice(openedAny).formatted(times()));
   }
 
-  private String times() {
-    return Problems.firstOf(candidates.stream().map(SpareKey::createdAt).toList(), ", ");
+  private String advice(boolean openedAny) {
+    if (!openedAny) {
+      return "These recovery keys open no spare key. Check for typing errors, and use the keys that were valid when one was created: %s. If they are right, the spare key was changed.";
+    }
+    return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
+        ? "These recovery keys open only spare keys for other snapshots. Enter those that were valid at %s."
+        : "These recovery keys are right, but their spare key has another root key than the snapshot. If KMS still works, run 'vault-snapshot spare-key'. Otherwise use a snapshot from the time of a spare key: %s.";
+  }
+
+  private boolean hasRootKeyOfSnapshot(SpareKey spare) {
+    return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealEntries.ROOT_KEY));
+  }
+
+  /** Returns whether one was made with the recovery keys of the snapshot's time. */
+  public boolean hasRecoveryKeysOfSnapshot() {
+    String stored = snapshot.sha256(SealEntries.RECOVERY_KEY);
+    return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));
+  }
+
+  /** Returns when those with the snapshot's root key were created, or else all of them. */
+  public String times() {
+    List<SpareKey> fitting = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
+    return Problems.firstOf(
+        (fitting.isEmpty() ? candidates : fitting).stream().map(SpareKey::createdAt).toList(),
+        ", ");
   }
 }

@@ -33,7 +33,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  * @param beforeUse receives the key's name and address before each request
  */
 record TransitSealKey(Map<String, String> variables, Consumer<String> beforeUse)
-    implements SealKeyUnwrapper {
+    implements SealServices.Service {
   private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
   private static final String NAME = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -49,6 +49,22 @@ record TransitSealKey(Map<String, String> variables, Consumer<String> beforeUse)
     public String toString() {
       return "content that " + key + " decrypted";
     }
+  }
+
+  @Override
+  public String type() {
+    return "transit";
+  }
+
+  @Override
+  public Optional<String> keyChosenBy(String keyVersion) {
+    return Optional.empty();
+  }
+
+  @Override
+  public String wrongKeyAdvice() {
+    return "This isn't its key. Set %sKEY_NAME to the key that its cluster had when the snapshot was taken. Separate several with commas."
+        .formatted(PREFIX);
   }
 
   @Override

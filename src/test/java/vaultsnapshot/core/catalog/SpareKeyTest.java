@@ -22,6 +22,13 @@ final class SpareKeyTest {
     assertThat(SpareKey.fromJson("file", RECORDED.replace("\n", "\r\n"))).isEqualTo(spare);
   }
 
+  /** Otherwise the recovery keys get the blame, because the time's text is authenticated. */
+  @Test
+  void timeThatAToolConvertedIsNamed() {
+    assertThatThrownBy(() -> SpareKey.fromJson("file", RECORDED.replaceFirst("Z\",", "-05:00\",")))
+        .hasMessageContaining("'createdAt'");
+  }
+
   @Test
   void newerFormatIsNamed() {
     assertThatThrownBy(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 
-final class KmsKeyChangeTest {
+final class SealKeyChangeTest {
   @Test
   void forgeriesWithOldNamesDontVouchForEachOther() {
     ListedSnapshot today = snapshot("09T06", "09T06");
@@ -18,7 +18,7 @@ final class KmsKeyChangeTest {
     ListedSnapshot alsoForged = snapshot("01T00", "09T07");
 
     assertThat(
-            KmsKeyChange.earlier(
+            SealKeyChange.earlier(
                 List.of(today, yesterday, forged, alsoForged),
                 "s3://bucket/" + forged.name().key()))
         .containsExactly(alsoForged, yesterday);

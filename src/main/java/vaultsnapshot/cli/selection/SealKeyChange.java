@@ -15,16 +15,17 @@ import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.contents.SnapshotOrigin;
 
 /**
- * Compares a snapshot's KMS key with that of earlier snapshots.
+ * Compares the key of a snapshot's seal with that of earlier snapshots.
  *
- * <p>A snapshot names its key itself. So anybody who can write to the bucket can add one that a key
- * of another AWS account opens. Unseal keys need no such check, because the user enters them.
+ * <p>With a seal such as AWS KMS, a snapshot names its key itself. So anybody who can write to the
+ * bucket can add one that a key of their own opens. Keys that the user enters or names need no such
+ * check.
  */
-public final class KmsKeyChange {
+public final class SealKeyChange {
   /** The snapshot just before can be a forgery too, so one of the day before counts as well. */
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
-  private KmsKeyChange() {}
+  private SealKeyChange() {}
 
   /**
    * Returns a warning if the snapshot comes from the bucket, and earlier ones have another key.
@@ -34,7 +35,7 @@ public final class KmsKeyChange {
    */
   public static Optional<String> describe(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
-    if (!seal.isKms() || !CatalogConnection.isAddress(location)) {
+    if (!seal.choosesItsKey() || !CatalogConnection.isAddress(location)) {
       return Optional.empty();
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, location)) {
@@ -44,7 +45,7 @@ public final class KmsKeyChange {
               : earlier(store.catalog().list(), location);
       if (all.isEmpty()) {
         context.note(
-            "There is no earlier snapshot to compare the KMS key with. Check that the key below is your cluster's.");
+            "There is no earlier snapshot to compare the key with. Check that the key below is your cluster's.");
       }
       for (ListedSnapshot earlier : all) {
         Optional<String> other = otherKey(store, earlier, seal);

@@ -1,0 +1,53 @@
+package vaultsnapshot.recovery.cluster;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.URI;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.fakes.FakeVault;
+
+final class TargetClusterTest {
+  /** A cluster whose seal is down ends its snapshot early. A small one ends within core/. */
+  @Test
+  void freshSnapshotThatBreaksOffIsNoDamagedBackup() throws Exception {
+    try (FakeVault node = FakeVault.startWithoutTls().asLeader();
+        VaultClient client = connect(node.address())) {
+      node.serveSnapshot(Arrays.copyOf(OpenableSnapshots.read("snapshot.snap"), 2000))
+          .answer(
+              "/v1/sys/storage/raft/configuration",
+              FakeVault.json(
+                  200,
+                  "{'data':{'config':{'servers':[{'node_id':'a','address':'a:8201','leader':true,'voter':true}]}}}"
+                      .replace('\'', '"')));
+      VaultSession cluster =
+          new VaultSession(
+              client,
+              new ActiveNode(node.address(), "id", "2.0.1", 0, "awskms", 1, 1),
+              VaultToken.given(new Secret(FakeVault.TOKEN)));
+
+      assertThatThrownBy(() -> TargetCluster.read(cluster))
+          .isNotInstanceOf(DamagedArchiveException.class)
+          .hasMessageContaining("The running cluster couldn't send")
+          .hasMessageContaining("can use its seal");
+    }
+  }
+
+  private static VaultClient connect(URI address) {
+    Environment variables =
+        new Environment(Map.of("VAULT_ADDR", address.toString()), new Problems());
+    return new VaultClient(VaultVariables.settings(variables), Instant.now().plusSeconds(60));
+  }
+}
