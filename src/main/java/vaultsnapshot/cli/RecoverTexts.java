@@ -24,6 +24,9 @@ import vaultsnapshot.recovery.recover.RecoveryResult;
 
 /** The texts for the items that {@code recover} writes through the API. They show no values. */
 final class RecoverTexts {
+  /** With more characters, each remark on an item gets a line. */
+  private static final int MAX_REMARKS = 80;
+
   private RecoverTexts() {}
 
   static String plan(RecoveryPlan plan) {
@@ -74,7 +77,8 @@ final class RecoverTexts {
         "If something was lost before this snapshot was taken, choose an earlier one with --snapshot.";
     return "Recovered %s.\n%s%s%s"
         .formatted(
-            count(plan, result),
+            (plan.needsPause() && plan.writes().size() > 1 ? "the other " : "")
+                + count(plan, result),
             leftOut(plan),
             unchanged(plan, result.expiring()) + lost(result.lostFields()),
             plan.hasFolder() ? earlier : "")
@@ -154,7 +158,7 @@ final class RecoverTexts {
     plan.losses()
         .forEach((engine, lost) ->
             text.append(
-                "%s comes back without %s. To get everything, use --whole instead, while the engine is still disabled or empty.\n"
+                "%s comes back without %s. To get everything, add --whole, while the engine is still disabled or empty.\n"
                     .formatted(Printable.line(engine), lost)));
     if (!plan.uncompared().isEmpty()) {
       text.append(
@@ -175,10 +179,11 @@ final class RecoverTexts {
     StringBuilder text =
         new StringBuilder(items.isEmpty() ? "" : title + ": " + items.size() + "\n");
     items.forEach((path, difference) -> {
-      String remarks =
-          difference.remarks().isEmpty() ? "" : ": " + String.join(", ", difference.remarks());
+      List<String> remarks = difference.remarks().stream().map(Printable::line).toList();
+      String between = String.join(", ", remarks).length() > MAX_REMARKS ? "\n    " : ", ";
       text.append("  ")
-          .append(Printable.line(path + remarks))
+          .append(Printable.line(path))
+          .append(remarks.isEmpty() ? "" : ": " + String.join(between, remarks))
           .append(paused.contains(path) ? " [pause]\n" : "\n");
     });
     return text.toString();

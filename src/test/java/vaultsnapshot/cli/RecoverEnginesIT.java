@@ -134,7 +134,8 @@ final class RecoverEnginesIT {
     assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
 
     assertThat(cli.out())
-        .containsSubsequence("change delete_version_after, Vault will delete it after 2h", "[y/N]");
+        .containsSubsequence(
+            "change delete_version_after", "Vault will delete it after 2h", "[y/N]");
     assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
         .isEqualTo("0s");
 

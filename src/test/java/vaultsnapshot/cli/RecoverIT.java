@@ -462,7 +462,7 @@ final class RecoverIT {
 
     cli.run(answers("no"), "recover", "hostile/app", "--snapshot", file, "--overwrite");
     assertThat(cli.out())
-        .contains(", add user\\u000d\\u001b[2K\\u000aWrite them to https://staging? [y/N], this")
+        .contains("    add user\\u000d\\u001b[2K\\u000aWrite them to https://staging? [y/N]\n")
         .doesNotContain("\r", "\u001b", "\nWrite them to");
     for (String format : List.of("table", "json")) {
       cli.run(answers(""), "kv", "get", "hostile/app", "--snapshot", file, "--format", format);

@@ -106,8 +106,8 @@ final class UndoIT {
     // Apps keep trying, through a load balancer.
     for (LocalNode node : cluster.nodes()) {
       for (int i = 0; i < 7; i++) {
-        logsIn(node.api(), "", "mailer", 0);
-        logsIn(node.api(), "", "web", 9);
+        logsIn(node.api(), "mailer", 0);
+        logsIn(node.api(), "web", 9);
         node.api()
             .call("POST", "auth/userpass/login/ivan", Optional.of(Json.of("password", "CANARY-1")));
       }
@@ -199,8 +199,7 @@ final class UndoIT {
     }
     expected.put("database/config/postgresql", "its old password");
     expected.put("identity/group/name/outside", "it gets a new ID");
-    // The defaults are stored now.
-    expected.put("sys/quotas/config", "change rate_limit_exempt_paths");
+
     String plan = result.out().substring(0, result.out().indexOf("[y/N]"));
     List<String> left =
         run("diff", "before.snap").out().lines().filter(line -> !line.startsWith("+")).toList();
@@ -218,9 +217,18 @@ final class UndoIT {
   @Order(3)
   void oldLoginsAndCredentialsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
+      // For some seconds after a restore, Vault's standbys redirect instead of forwarding.
+      Waiting.until(
+          "a node that answers itself",
+          Duration.ofSeconds(60),
+          () ->
+              !node.api()
+                  .withToken(cluster.keys().rootToken())
+                  .statusOf("sys/auth")
+                  .equals(Optional.of(307)));
       for (String namespace : namespaces) {
-        assertThat(logsIn(node.api(), namespace, "mailer", 0)).as("recovered").isTrue();
-        assertThat(logsIn(node.api(), namespace, "web", 1)).as("unlocked").isTrue();
+        node.api().post(namespace + "auth/approle/login", login("mailer", 0));
+        node.api().post(namespace + "auth/approle/login", login("web", 1));
         node.api().post(namespace + "auth/userpass/login/ivan", Json.of("password", "CANARY-1"));
         node.api().post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
         node.api().post(namespace + "auth/partners/login/pat", Json.of("password", "CANARY"));
@@ -269,11 +277,12 @@ final class UndoIT {
 
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
-        .contains(
-            "so that those from after the snapshot may stop working, its password is rotated afterwards");
-    assertThat(logsIn(admin, "", "renamed", 0)).isTrue();
-    assertThat(logsIn(admin, "", "new", 0)).isFalse();
-    assertThat(List.of(0, 1, 2)).allMatch(number -> logsIn(admin, "", "locked-out", number));
+        .containsSubsequence(
+            "database/static-roles/fixed: bring back the old",
+            "its password is rotated afterwards");
+    assertThat(logsIn(admin, "renamed", 0)).isTrue();
+    assertThat(logsIn(admin, "new", 0)).isFalse();
+    assertThat(List.of(0, 1, 2)).allMatch(number -> logsIn(admin, "locked-out", number));
     admin.post("auth/userpass/login/heidi", Json.of("password", "CANARY-1"));
     assertThat(admin.get("transit/keys/signing-ecdsa-p256").data().get("latest_version").getAsInt())
         .isEqualTo(1);
@@ -312,11 +321,42 @@ final class UndoIT {
     Result result = recovery.await();
 
     assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(logsIn(admin, "", "mailer", 0)).isTrue();
+    assertThat(logsIn(admin, "mailer", 0)).isTrue();
   }
 
   @Test
   @Order(6)
+  void wholeEngineAndSingleItemsShareOnePause() {
+    admin.delete("sys/mounts/kv1");
+    admin.delete("auth/userpass/users/ivan");
+    admin.delete("sys/policies/acl/app-mail");
+    assertThat(run("recover", "--snapshot", "before.snap", "--whole", "kv1/app/").err())
+        .contains("--whole needs");
+
+    Result result =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--confirm",
+            "127.0.0.1",
+            "--whole",
+            "kv1/app/db",
+            "kv1/",
+            "auth/userpass/users/ivan",
+            "sys/policies/acl/app-mail");
+
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.out())
+        .containsOnlyOnce(PauseTexts.stage(Stage.PAUSING))
+        .contains(
+            "Recovered kv1/.",
+            "Recovered auth/userpass/users/ivan.",
+            "Recovered sys/policies/acl/app-mail.");
+  }
+
+  @Test
+  @Order(7)
   void itemsThatNoLongerFitAreRefusedBeforeTheQuestion() {
     admin.delete("auth/approle/role/mailer");
     admin.post("auth/approle/role/svc5/role-id", Json.of("role_id", "CANARY-mailer"));
@@ -337,10 +377,12 @@ final class UndoIT {
     assertThat(result.out()).contains("Nothing was changed.");
   }
 
-  private static boolean logsIn(BaoApi api, String namespace, String role, int secretId) {
-    JsonObject login =
-        Json.of("role_id", "CANARY-" + role, "secret_id", "CANARY-secret-" + secretId);
-    return api.call("POST", namespace + "auth/approle/login", Optional.of(login)).isSuccess();
+  private static boolean logsIn(BaoApi api, String role, int secretId) {
+    return api.call("POST", "auth/approle/login", Optional.of(login(role, secretId))).isSuccess();
+  }
+
+  private static JsonObject login(String role, int secretId) {
+    return Json.of("role_id", "CANARY-" + role, "secret_id", "CANARY-secret-" + secretId);
   }
 
   private static String id(String kind, String name) {

@@ -1,7 +1,9 @@
 package vaultsnapshot.recovery.api;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +52,18 @@ public record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> 
   static List<String> changes(JsonObject wanted, JsonObject live) {
     return wanted.keySet().stream()
         .filter(name -> live.has(name) && !wanted.get(name).equals(live.get(name)))
-        .map("change "::concat)
+        .map(name ->
+            "change "
+                + name
+                + (isPlain(live.get(name)) && isPlain(wanted.get(name))
+                    ? " from %s to %s".formatted(live.get(name), wanted.get(name))
+                    : ""))
         .toList();
+  }
+
+  /** A text in a setting can contain a password. */
+  private static boolean isPlain(JsonElement value) {
+    return value instanceof JsonPrimitive plain && !plain.isString();
   }
 
   public Item item() {

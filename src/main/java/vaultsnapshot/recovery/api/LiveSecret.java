@@ -82,7 +82,7 @@ final class LiveSecret {
     List<String> changes =
         new ArrayList<>(metadata.isEmpty() ? List.of() : changedSettings(wanted));
     long limit = Math.max(maxVersions(wanted.settings()), maxVersions(engineConfig));
-    if (changes.contains("change max_versions")
+    if (changes.stream().anyMatch(change -> change.startsWith("change max_versions"))
         && versions.count() > (limit == 0 ? DEFAULT_VERSIONS : limit)) {
       changes.add("with this limit, the next write destroys older versions");
     }

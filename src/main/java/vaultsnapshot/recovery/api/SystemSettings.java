@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.Namespace;
 import vaultsnapshot.recovery.contents.rewrite.StoredFields;
+import vaultsnapshot.recovery.items.ItemTable;
 
 /**
  * Password policies and rate limit quotas. The pause uses the quotas, so they can't come back in
@@ -26,26 +27,9 @@ record SystemSettings(DataApi api, Map<String, JsonObject> entries) implements I
   private static final Pattern ENTRIES =
       Pattern.compile("password_policy/.+|quotas/(config|rate-limit/.+)");
 
-  /** What both products use until somebody writes {@code sys/quotas/config}. */
-  private static final JsonObject DEFAULT_CONFIG =
-      Json.of(
-          "enable_rate_limit_audit_logging",
-          false,
-          "enable_rate_limit_response_headers",
-          false,
-          "rate_limit_exempt_paths",
-          List.of(
-              "sys/generate-recovery-token/attempt",
-              "sys/generate-recovery-token/update",
-              "sys/generate-root/attempt",
-              "sys/generate-root/update",
-              "sys/health",
-              "sys/seal-status",
-              "sys/unseal"));
-
   static SystemSettings of(DataApi api, Namespace snapshot, Mount system) throws IOException {
     Map<String, JsonObject> entries = snapshot.entries(system, ENTRIES);
-    entries.putIfAbsent("quotas/config", DEFAULT_CONFIG);
+    entries.putIfAbsent("quotas/config", ItemTable.defaultsOf("quotas/config"));
     return new SystemSettings(api, entries);
   }
 

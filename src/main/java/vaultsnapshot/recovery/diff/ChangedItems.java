@@ -297,10 +297,11 @@ final class ChangedItems {
     if (item.both().count() < 2 && !hasDefaults(item)) {
       return List.of();
     }
+    JsonObject defaults = ItemTable.defaultsOf(item.any().source().name());
     return FieldChange.between(
         item.now.orElse(item.any()).type(),
-        item.old.map(ItemPart::fields).orElseGet(JsonObject::new),
-        item.now.map(ItemPart::fields).orElseGet(JsonObject::new),
+        item.old.map(ItemPart::fields).orElse(defaults),
+        item.now.map(ItemPart::fields).orElse(defaults),
         describe);
   }
 

@@ -3,10 +3,12 @@ package vaultsnapshot.recovery.items;
 import static java.util.Map.entry;
 import static vaultsnapshot.recovery.items.RecordType.row;
 
+import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.KvMount;
 import vaultsnapshot.recovery.items.RecordType.Form;
 
@@ -290,6 +292,27 @@ public final class ItemTable {
   /** Returns whether the table has rows for this type of engine. Other engines count as plugins. */
   static boolean knows(String engine) {
     return ROWS.containsKey(engine);
+  }
+
+  /** Returns the settings that both products use while a record doesn't exist, if we know any. */
+  public static JsonObject defaultsOf(String name) {
+    if (!name.equals("quotas/config")) {
+      return Json.of();
+    }
+    return Json.of(
+        "enable_rate_limit_audit_logging",
+        false,
+        "enable_rate_limit_response_headers",
+        false,
+        "rate_limit_exempt_paths",
+        List.of(
+            "sys/generate-recovery-token/attempt",
+            "sys/generate-recovery-token/update",
+            "sys/generate-root/attempt",
+            "sys/generate-root/update",
+            "sys/health",
+            "sys/seal-status",
+            "sys/unseal"));
   }
 
   /** Returns the name by which people know a stored field. */

@@ -43,6 +43,9 @@ final class Ways {
   /** Why the API's way didn't find a path. */
   private final Map<Selection, String> notFound = new HashMap<>();
 
+  /** Whether a path is that of a whole engine, or can be one in an older snapshot. */
+  private boolean hasEngine;
+
   Ways(
       RecoveryRequest request,
       OpenSnapshot snapshot,
@@ -73,7 +76,12 @@ final class Ways {
         choose(selection, namespace, prefix);
       } catch (MissingFromSnapshotException missing) {
         planner.addAbsent(selection, missing.getMessage());
+        hasEngine = true;
       }
+    }
+    if (request.whole() && !hasEngine) {
+      throw new ExplainedException(
+          "--whole needs the path of an engine or login method, such as secret/. To recover single items, omit it.");
     }
     planner.markCompared(records::covers);
     for (Selection absent : records.plan(cluster)) {
@@ -131,10 +139,18 @@ final class Ways {
     if (request.version().isPresent() && (isEngine || !engine.type().matches("kv|generic"))) {
       throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
     }
+    hasEngine |= isEngine;
+    boolean isWhole = request.whole() && isEngine;
+    if (request.whole()
+        && !isEngine
+        && request.selections().stream()
+            .anyMatch(other -> other.asFolder().path().equals(prefix + engine.path()))) {
+      return; // It comes back with its engine.
+    }
     // The API can't replace the versions of a key.
     boolean needsRecords =
         engine.type().equals("transit") && request.oldCredentials().contains(typed);
-    if (!request.whole() && !needsRecords) {
+    if (!isWhole && !needsRecords) {
       try {
         if (viaApi.add(inner)) {
           return;
@@ -153,8 +169,8 @@ final class Ways {
               .formatted(Printable.line(typed.path())));
     }
     LostMount lost = new LostMount(namespace, engine);
-    if (request.whole() || (isEngine && isLost(lost, home, api))) {
-      requireWhole(lost, home, api, typed, isEngine);
+    if (isWhole || (isEngine && isLost(lost, home, api))) {
+      requireWhole(lost, home, api, typed);
       planner.addWholeMount(lost);
     } else {
       records.add(isEngine ? typed.asFolder() : typed, namespace, engine);
@@ -177,8 +193,7 @@ final class Ways {
     return live.isEmpty() || present.snapshot().namespace(lost.namespace()).isEmpty(live.get());
   }
 
-  private void requireWhole(
-      LostMount lost, Namespace home, DataApi api, Selection typed, boolean isEngine)
+  private void requireWhole(LostMount lost, Namespace home, DataApi api, Selection typed)
       throws IOException, InterruptedException {
     Mount mount = lost.mount();
     if (!mount.hasUserData() || mount.rootType().equals("token")) {
@@ -186,9 +201,9 @@ final class Ways {
           "Only 'restore' can replace all of %s. To recover its items, omit --whole."
               .formatted(mount.path()));
     }
-    if (!isEngine || request.excluded().stream().anyMatch(typed::contains)) {
+    if (request.excluded().stream().anyMatch(typed::contains)) {
       throw new ExplainedException(
-          "%s comes back as a whole. Type only its own path, without --exclude. To recover single items of an engine that exists, omit --whole."
+          "%s can only come back as a whole, so omit --exclude."
               .formatted(Printable.line(lost.fullPath())));
     }
     requireData(mount, home, api);
