@@ -10,7 +10,6 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
@@ -79,24 +78,10 @@ final class PauseStep {
       return check(cluster, plan, result) && !result.pause().mayBePaused();
     } catch (IOException | InterruptedException | RuntimeException failure) {
       if (result.effect() != Effect.UNCHANGED) {
-        noteUnfinished(plan);
+        PauseTexts.unfinished(plan).forEach(context::note);
       }
       throw failure;
     }
-  }
-
-  /** Names what the restore alone doesn't do. A second run would find the data, and do nothing. */
-  private void noteUnfinished(PausePlan plan) {
-    if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
-      context.note(
-          "If the data is back, its users and roles may still be locked, and its static roles need a rotation.");
-    }
-    if (plan.hasReadingStandbys()) {
-      context.note(
-          "If the data is back, the standbys may lack it until you restart and unseal them, one at a time: "
-              + Printable.line(String.join(", ", plan.target().standbys().keySet())));
-    }
-    plan.sealable().forEach(namespace -> context.note(PauseTexts.sealable(namespace)));
   }
 
   private boolean check(VaultSession before, PausePlan plan, PauseResult result)

@@ -10,6 +10,7 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.restore.Stage;
@@ -76,6 +77,22 @@ final class PauseTexts {
                         String.join(", ", plan.target().standbys().keySet()))));
   }
 
+  /** Names what the restore alone doesn't do. A second run would find the data, and do nothing. */
+  static List<String> unfinished(PausePlan plan) {
+    List<String> lines = new ArrayList<>();
+    if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
+      lines.add(
+          "If the data is back, its users and roles may still be locked, and its static roles need a rotation.");
+    }
+    if (plan.hasReadingStandbys()) {
+      lines.add(
+          "If the data is back, the standbys may lack it until you restart and unseal them, one at a time: "
+              + Printable.line(String.join(", ", plan.target().standbys().keySet())));
+    }
+    plan.sealable().forEach(namespace -> lines.add(sealable(namespace)));
+    return lines;
+  }
+
   /** Says what to do on a node. */
   static String standby(TargetCluster target, Standbys.Problem problem) {
     if (problem.answers()) {
@@ -86,7 +103,7 @@ final class PauseTexts {
         .formatted(
             problem.node(),
             target.openBao()
-                ? "After the recovery, restart and unseal it, or it may refuse clients and lack the recovered data."
+                ? "After the recovery, let it run unsealed and catch up. Then restart and unseal it, even if it has just started, or it may refuse clients and lack the recovered data."
                 : "It catches up by itself when it runs and is unsealed.");
   }
 

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Nodes fail while a login method comes back. */
 final class PauseFailuresIT {
@@ -72,14 +74,32 @@ final class PauseFailuresIT {
 
     assertThat(recover(cluster)).as(cli::err).isZero();
 
-    assertThat(cli.err()).containsSubsequence("The node " + standby.id(), "restart and unseal it");
+    assertThat(cli.err())
+        .containsSubsequence("The node " + standby.id(), "catch up", "Then restart and unseal it");
     assertThat(cli.err()).containsOnlyOnce("The node ");
+    // At its first start, it loads the mounts that it had before it went down.
+    standby.kill();
+    cluster.startNode(standby);
+    long index = appliedIndex(cluster.leader());
+    Waiting.until(
+        "the standby's data", Duration.ofMinutes(1), () -> appliedIndex(standby) >= index);
+    standby.kill();
+    cluster.startNode(standby);
+    BaoApi restarted = standby.api().withToken(cluster.keys().rootToken());
+    Waiting.until(
+        "the recovered user on the standby",
+        Duration.ofMinutes(1),
+        () -> restarted.statusOf("auth/userpass/users/ann").equals(Optional.of(200)));
     standby.kill();
     deleteBackup();
     cluster.admin().delete("sys/auth/userpass");
     assertThat(recover(cluster, "--dry-run")).as(cli::err).isZero();
     assertThat(cli.out()).as("before the question").contains("The node " + standby.id());
     cluster.startNode(standby);
+  }
+
+  private static long appliedIndex(LocalNode node) {
+    return Json.wholeNumber(node.api().get("sys/leader").body(), "raft_applied_index").orElse(0L);
   }
 
   private void leaderDiesWithTheSnapshot(LocalCluster cluster) {

@@ -240,6 +240,10 @@ final class RecoverWholeIT {
     String paused = api.snapshot(folder.resolve("paused.snap")).toString();
     TestCommandLine colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
 
+    // 'vault login' needs the first path. The wait above has used the one request that passes.
+    for (String path : List.of("auth/token/lookup-self", "sys/in-flight-req")) {
+      assertThat(api.withToken(token).statusOf(path)).as(path).hasValue(200);
+    }
     for (String[] command : List.of(arguments(), new String[] {"restore", paused})) {
       assertThat(colleague.run(keys(), command)).isEqualTo(ExitCode.FAILED);
       assertThat(colleague.err())
