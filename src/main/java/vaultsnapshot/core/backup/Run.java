@@ -150,7 +150,7 @@ public final class Run {
       }
       case RevocationResult.NotRenewed notRenewed ->
           log.warn(
-              "The token in the AWS secret couldn't be renewed. Backups stop when it expires",
+              "The Vault token couldn't be renewed. Backups with it stop when it expires",
               field("reason", notRenewed.reason()));
     }
   }
