@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.support.fakes.RefusingPort;
 
 /** KMS's answers decide whether a spare key may be used. No real KMS gives them on request. */
 final class ForcedSpareKeyIT {
@@ -32,17 +35,32 @@ final class ForcedSpareKeyIT {
       String ofRootKey =
           OpenableSnapshots.json("awskms-spare-key.json").get("kmsCiphertext").getAsString();
       kms.refuse(ciphertext -> always || !ciphertext.equals(ofRootKey), error);
-      Result result =
-          new CommandLineProcess(folder, kms.environment())
-              .answer(
-                  Json.texts(RECORDED, "recovery_keys_base64"),
-                  "verify",
-                  OpenableSnapshots.file("awskms.snap").toAbsolutePath().toString(),
-                  "--decrypt",
-                  "--spare-key",
-                  OpenableSnapshots.file("awskms-spare-key.json").toAbsolutePath().toString());
+      Result result = verify(kms.environment());
+
       assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
       assertThat(result.err()).contains(text);
     }
+  }
+
+  @Test
+  void kmsThatIsOutOfReachCounts() throws IOException {
+    try (RefusingPort kms = new RefusingPort()) {
+      Result result =
+          verify(Map.of("AWS_ENDPOINT_URL_KMS", kms.address().toString(), "AWS_MAX_ATTEMPTS", "1"));
+
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(result.err()).contains("Check that you can reach KMS", "Using a spare key");
+    }
+  }
+
+  private Result verify(Map<String, String> variables) {
+    return new CommandLineProcess(folder, variables)
+        .answer(
+            Json.texts(RECORDED, "recovery_keys_base64"),
+            "verify",
+            OpenableSnapshots.file("awskms.snap").toAbsolutePath().toString(),
+            "--decrypt",
+            "--spare-key",
+            OpenableSnapshots.file("awskms-spare-key.json").toAbsolutePath().toString());
   }
 }

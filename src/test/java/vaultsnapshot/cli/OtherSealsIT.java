@@ -90,7 +90,10 @@ final class OtherSealsIT {
                 OpenableSnapshots.shares(),
                 restore(OpenableSnapshots.file("snapshot.snap").toString()));
     assertThat(unset.err())
-        .contains("The running cluster has the seal 'transit'", PREFIX + "ADDR isn't set")
+        .contains(
+            "The running cluster has the seal 'transit'",
+            PREFIX + "ADDR isn't set",
+            PREFIX + "TOKEN isn't set")
         .doesNotContain("The snapshot");
   }
 

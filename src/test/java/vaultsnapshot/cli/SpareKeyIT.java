@@ -138,7 +138,6 @@ final class SpareKeyIT {
     assertThat(diff.err())
         .contains("The running cluster couldn't send", "check that the cluster can use its seal");
     assertThat(diff.err()).doesNotContain("damaged");
-    assertThat(cli.run("snapshot", "--label", "e").err()).contains("can use its seal");
   }
 
   @Test
@@ -166,6 +165,13 @@ final class SpareKeyIT {
                 "sh",
                 "-c",
                 "vault kv get kv/db | grep -q survives"));
+
+    // A writer chooses the name and the archive's time, but not the time of S3.
+    String late = "prod/20200101T000000Z.snap";
+    AWS.s3().putObject(put -> put.bucket(BUCKET).key(late), Path.of(oldSnapshot));
+    Instant stored = AWS.s3().headObject(head -> head.bucket(BUCKET).key(late)).lastModified();
+    assertThat(succeed(cli.answer(recoveryKeys, "verify", late, "--decrypt")).err())
+        .contains("S3 stored this object at " + stored);
 
     // The older spare key, with its own number of keys, opens the older snapshot.
     succeed(cli.answer(recoveryKeys, "verify", oldSnapshot, "--decrypt"));

@@ -77,6 +77,15 @@ final class SpareKeyCheckTest {
     assertThat(audit()).isEmpty();
   }
 
+  /** Until a restart, a cluster with a new KMS key keeps its stored root key. */
+  @Test
+  void otherKmsKeyInTheChecksumsIsReported() throws Exception {
+    bucket.put(
+        "prod/20261102T000000Z.snap", OpenableSnapshots.withOtherKmsKey(false, true), Map.of());
+
+    assertThat(audit()).singleElement().asString().contains("may no longer open");
+  }
+
   /** Runs the next day's audit, and returns its problems with spare keys. */
   private List<String> audit() throws Exception {
     Instant now = START.plus(Duration.ofDays(day++));

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** Snapshots of former test clusters, with their unseal keys. */
 public final class OpenableSnapshots {
@@ -91,6 +94,27 @@ public final class OpenableSnapshots {
   public static byte[] decryptWithKms(String keyId, byte[] wrappedKey) {
     JsonObject keys = json("awskms-keys.json").getAsJsonObject("awskms");
     return decode(keys.get(Base64.getEncoder().encodeToString(wrappedKey)).getAsString());
+  }
+
+  /** Returns {@code awskms.snap} with the KMS key of another account in these messages. */
+  public static byte[] withOtherKmsKey(boolean inRootKey, boolean inChecksums) throws IOException {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("awskms.snap")))) {
+      while (reader.next("")) {
+        boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY);
+        byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
+        state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
+      }
+      reader.archive().readSums();
+      byte[] sums = otherAccount(reader.archive().readSealedSums(), inChecksums);
+      return new ArchiveBuilder().state(state.toByteArray()).sealed(sums).build();
+    }
+  }
+
+  static byte[] otherAccount(byte[] message, boolean change) {
+    return new String(message, StandardCharsets.ISO_8859_1)
+        .replace("111122223333", change ? "999999999999" : "111122223333")
+        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   static byte[] decode(String base64) {

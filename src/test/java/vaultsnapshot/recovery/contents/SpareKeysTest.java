@@ -6,8 +6,6 @@ import static vaultsnapshot.recovery.contents.OpenableSnapshots.read;
 import static vaultsnapshot.recovery.contents.OpenableSnapshots.sealed;
 
 import com.google.gson.JsonObject;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -15,10 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 final class SpareKeysTest {
   /** Users have such files. Never record this one again: add another for a new format. */
@@ -81,37 +78,32 @@ final class SpareKeysTest {
   @Test
   void bothSealedMessagesMustNameTheKey() throws IOException {
     List<SpareKey> spare = List.of(SpareKey.fromJson("", RECORDED));
-    assertThat(new SpareKeys(withAccount(false, false), spare).isEmpty()).isFalse();
-    assertThat(new SpareKeys(withAccount(true, false), spare).isEmpty()).isTrue();
-    assertThat(new SpareKeys(withAccount(false, true), spare).isEmpty()).isTrue();
+    assertThat(
+            new SpareKeys(sealed(OpenableSnapshots.withOtherKmsKey(false, false)), spare).isEmpty())
+        .isFalse();
+    assertThat(
+            new SpareKeys(sealed(OpenableSnapshots.withOtherKmsKey(true, false)), spare).isEmpty())
+        .isTrue();
+    assertThat(
+            new SpareKeys(sealed(OpenableSnapshots.withOtherKmsKey(false, true)), spare).isEmpty())
+        .isTrue();
+  }
+
+  @Test
+  void noneIsMadeFromASnapshotWithTwoKmsKeys() throws IOException {
+    OpenSnapshot opened = withKms();
+    opened
+        .entries()
+        .compute(
+            SealEntries.RECOVERY_KEY, (_, stored) -> OpenableSnapshots.otherAccount(stored, true));
+
+    assertThatThrownBy(() -> new SpareKeyMaker(opened)).hasMessageContaining("two KMS keys");
   }
 
   @Test
   void kmsIsTestedWithTheCiphertextInTheSpareKey() throws IOException {
     assertThat(spares(RECORDED).kmsWorks(OpenableSnapshots::decryptWithKms)).isTrue();
     assertThat(spares(RECORDED).kmsWorks(SealKeyUnwrapper.unavailable())).isFalse();
-  }
-
-  /** Returns the snapshot with the KMS key of another account in these messages. */
-  private static SealedSnapshot withAccount(boolean inRootKey, boolean inChecksums)
-      throws IOException {
-    ByteArrayOutputStream state = new ByteArrayOutputStream();
-    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("awskms.snap")))) {
-      while (reader.next("")) {
-        boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY);
-        byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
-        state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
-      }
-      reader.archive().readSums();
-      byte[] sums = otherAccount(reader.archive().readSealedSums(), inChecksums);
-      return sealed(new ArchiveBuilder().state(state.toByteArray()).sealed(sums).build());
-    }
-  }
-
-  private static byte[] otherAccount(byte[] message, boolean change) {
-    return new String(message, StandardCharsets.ISO_8859_1)
-        .replace("111122223333", change ? "999999999999" : "111122223333")
-        .getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private static SpareKeys spares(String json) throws IOException {

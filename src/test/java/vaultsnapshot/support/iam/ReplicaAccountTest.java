@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,24 @@ final class ReplicaAccountTest {
     assertThat(allows(EVERYTHING, request(SOURCE + "root", action))).isFalse();
   }
 
+  /** A list of forbidden actions would miss one, such as s3:GetObjectVersion or kms:CreateGrant. */
+  @Test
+  void theSourceAccountGetsNothingElse() {
+    List<JsonObject> granted =
+        Stream.of(policy("kms:"), policy("s3:"))
+            .flatMap(policy -> Json.objects(policy, "Statement").stream())
+            .filter(statement -> !statement.get("Principal").toString().contains("999999999999"))
+            .toList();
+
+    assertThat(new Policies(granted, List.of()).allowedActions())
+        .containsExactlyInAnyOrder(
+            "s3:ReplicateObject",
+            "s3:ReplicateTags",
+            "kms:Encrypt",
+            "kms:GenerateDataKey",
+            "kms:Decrypt");
+  }
+
   @Test
   void theKeyWorksOnlyThroughS3() {
     assertThat(allows(EVERYTHING, request(ROLE, "kms:Decrypt").with("kms:ViaService"))).isFalse();
@@ -86,10 +105,13 @@ final class ReplicaAccountTest {
   }
 
   private static boolean allows(List<JsonObject> identity, AccessRequest request) {
-    JsonObject policy =
-        request.action().startsWith("kms:")
-            ? REPLICA.properties("Key").getAsJsonObject("KeyPolicy")
-            : REPLICA.properties("BucketPolicy").getAsJsonObject("PolicyDocument");
-    return new Policies(identity, Json.objects(policy, "Statement")).allowAcrossAccounts(request);
+    return new Policies(identity, Json.objects(policy(request.action()), "Statement"))
+        .allowAcrossAccounts(request);
+  }
+
+  private static JsonObject policy(String action) {
+    return action.startsWith("kms:")
+        ? REPLICA.properties("Key").getAsJsonObject("KeyPolicy")
+        : REPLICA.properties("BucketPolicy").getAsJsonObject("PolicyDocument");
   }
 }
