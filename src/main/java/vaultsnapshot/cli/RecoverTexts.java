@@ -158,7 +158,7 @@ final class RecoverTexts {
     plan.losses()
         .forEach((engine, lost) ->
             text.append(
-                "%s comes back without %s. To get everything, add --whole, while the engine is still disabled or empty.\n"
+                "%s comes back without %s. In the snapshot's own cluster, --whole brings back everything, while the engine is still disabled or empty.\n"
                     .formatted(Printable.line(engine), lost)));
     if (!plan.uncompared().isEmpty()) {
       text.append(

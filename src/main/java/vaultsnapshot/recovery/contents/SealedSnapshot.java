@@ -25,7 +25,7 @@ public final class SealedSnapshot {
   static final String SEAL_CONFIG = "core/seal-config";
   public static final String ROOT_KEY = SealEntries.ROOT_KEY;
   public static final String OTHER_CLUSTER =
-      "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot.";
+      "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot, or bring back all of this one with 'restore'.";
 
   /**
    * These open the other entries, or describe the cluster. The list of locked users in {@code

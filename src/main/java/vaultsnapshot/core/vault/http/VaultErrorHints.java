@@ -42,6 +42,9 @@ public final class VaultErrorHints {
           new Hint("unexpected EOF", READ_TIMEOUT),
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
+              "different autoseal key",
+              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key is lost or another one, follow 'Cluster lost' in docs/restore.md"),
+          new Hint(
               "snapshot-force",
               "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/restore.md describes under 'Cluster lost'"),
           new Hint("already has state", HAS_CLUSTER),

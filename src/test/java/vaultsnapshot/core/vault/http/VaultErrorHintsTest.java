@@ -18,6 +18,7 @@ final class VaultErrorHintsTest {
         "RESTORE|403|no|\"sys/storage/raft/snapshot\" { capabilities = [\"update\"]",
         "RAFT_CONFIGURATION|403|permission denied, invalid token|run 'vault login' again",
         "RESTORE|400|use the snapshot-force API|needs other unseal keys than this cluster",
+        "RESTORE|400|a different autoseal key; use the snapshot-force API|can use its seal",
         "RAFT_CONFIGURATION|400|raft storage is not in use|storage is not Raft",
         "JOIN|500|no|must reach the leader",
         "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true",
