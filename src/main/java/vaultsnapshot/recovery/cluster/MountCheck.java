@@ -2,12 +2,14 @@ package vaultsnapshot.recovery.cluster;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
@@ -40,9 +42,17 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       for (String namespace : namespaces) {
         DataApi api = cluster.data(namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
         try {
-          for (String path : mounts(api)) {
-            calls.add(
-                () -> findError(api, path).ifPresent(error -> silent.put(namespace + path, error)));
+          for (String path : afterRateLimit(() -> mounts(api))) {
+            calls.add(() -> {
+              try {
+                afterRateLimit(() -> {
+                  api.requireHelp(path);
+                  return true;
+                });
+              } catch (VaultException failure) {
+                silent.put(namespace + path, failure.getMessage());
+              }
+            });
           }
         } catch (VaultException refused) {
           unchecked.add(namespace);
@@ -61,6 +71,22 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(failure.getMessage());
+    }
+  }
+
+  /** So many requests at once can exceed a rate limit quota that the snapshot has brought. */
+  private static <T> T afterRateLimit(Task<T> request) throws IOException, InterruptedException {
+    Instant deadline = Instant.now().plus(ANSWER_LIMIT);
+    while (true) {
+      try {
+        return request.run();
+      } catch (VaultException failure) {
+        if (!failure.getMessage().contains("rate limit quota exceeded")
+            || Instant.now().isAfter(deadline)) {
+          throw failure;
+        }
+        Thread.sleep(Duration.ofMillis(250));
+      }
     }
   }
 
