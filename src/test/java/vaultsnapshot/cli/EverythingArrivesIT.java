@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
+import vaultsnapshot.support.everything.IdlePlugin;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.ClusterKeys;
@@ -46,28 +49,30 @@ final class EverythingArrivesIT {
   private static final Map<Product, String> ONLY_IN =
       Map.of(
           VAULT,
-              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/(special|restricted)|sys/locked-users",
+              "(auth/)?empty-(?!kubernetes|rabbitmq|approle|cert|jwt|oidc|userpass).*|auth/ldap.*|.*/(special|restricted|listing)|sys/plugins/pins/.*|sys/locked-users",
           OPENBAO,
-              "team/.*|.*/(special|ending|restricted)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file|sys/locked-users");
+              "team/.*|.*/(special|ending|restricted|listing|values)|transit/keys/(xchacha.*|mldsa)|ssh/.*/second|auth/jwt/cel/.*|sys/audit/file|sys/locked-users");
 
   private static final String NOT_IN_COPY =
       "(team/child/)?(database/(creds|static-roles)/.*|auth/token/create/(child|orphan|periodic))|sys/audit/file";
 
   private static final String NOT_IN_OPENED =
-      "(team/child/)?(database|(auth/)?empty-|auth/(cert|jwt|kubernetes|ldap)|identity/mfa/).*";
+      "(team/child/)?(database|(auth/)?empty-|auth/(cert|jwt|kubernetes|ldap)|identity/mfa/|sys/plugins/).*";
 
   @TempDir private static Path folder;
   private static final Map<Product, Original> ORIGINALS = new EnumMap<>(Product.class);
   private static PostgresServer database;
+  private static String plugins;
 
   private record Original(Everything data, String snapshot, List<String> keys) {}
 
   @BeforeAll
-  static void start() {
+  static void start() throws IOException {
+    plugins = IdlePlugin.install(folder);
     database = PostgresServer.start();
     for (Product product : Product.values()) {
       try (LocalCluster cluster = start(product, "discard")) {
-        Everything data = Everything.create(cluster.admin(), database);
+        Everything data = Everything.createWithPlugin(cluster.admin(), database);
         if (product == OPENBAO) {
           cluster
               .admin()
@@ -101,9 +106,16 @@ final class EverythingArrivesIT {
     JsonElement audit =
         JsonParser.parseString(
             "[{'type':'file','path':'file','options':{'file_path':'%s'}}]".formatted(auditFile));
-    return product == VAULT
-        ? LocalCluster.start(product, 1)
-        : LocalCluster.start(product, 1, node -> node.add("audit", audit), sealKeys);
+    return LocalCluster.start(
+        product,
+        1,
+        node -> {
+          node.addProperty("plugin_directory", plugins);
+          if (product == OPENBAO) {
+            node.add("audit", audit);
+          }
+        },
+        sealKeys);
   }
 
   @ParameterizedTest
@@ -114,6 +126,7 @@ final class EverythingArrivesIT {
         bothOpenBao ? start(to, "/dev/null", SEAL_KEY) : start(to, "/dev/null")) {
       BaoApi admin = target.admin();
       checkRecover(from, to, target);
+      checkRecoverOfCa(from, to, target);
       admin.post(AUTOPILOT, json("{'max_trailing_logs':777}"));
       List<String> rootTokens =
           List.of(
@@ -126,14 +139,22 @@ final class EverythingArrivesIT {
           .contains(
               "All its other tokens and logins end",
               "the original's systems: database/",
+              "It wasn't checked whether the engines and login methods answer",
               "No node needs a restart");
       assertDifferences(from, to, admin, copied, NOT_IN_COPY);
       assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(404);
 
       String moved = restore(from, target, target.keys().rootToken(), "--move");
-      assertThat(moved.matches("(?s).*\nWider [^\n]*(\n +[^\n]*)*sys/policies/acl/restricted.*"))
+      assertThat(moved).doesNotContain("and login methods answer, because");
+      assertThat(
+              Stream.of("restricted", "listing", "values")
+                  .filter(policy ->
+                      moved.matches(
+                          "(?s).*\nBackup [^\n]*\n(Warning [^\n]*(\n +[^\n]*)*\n)?Wider [^\n]*(\n +[^\n]*)*sys/policies/acl/"
+                              + policy
+                              + ".*")))
           .as(moved)
-          .isEqualTo(from != to);
+          .hasSize(from == to ? 0 : from == VAULT ? 2 : 3);
       assertDifferences(from, to, admin, moved, "");
       assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(bothOpenBao ? 200 : 404);
       assertThat(admin.statusOf("sys/quotas/rate-limit/special")).hasValue(bothOpenBao ? 200 : 404);
@@ -200,6 +221,37 @@ final class EverythingArrivesIT {
                 "--snapshot",
                 original.snapshot());
     assertThat(occupied.err()).contains("another key with this name");
+  }
+
+  /** The CA's limit and chain come back or are named, and a later change of them is noticed. */
+  private static void checkRecoverOfCa(Product from, Product to, LocalCluster target) {
+    Original original = ORIGINALS.get(from);
+    List<String> answers = new ArrayList<>(original.keys());
+    answers.add("yes");
+    CommandRunner cli = new CommandRunner(variables(target, target.keys().rootToken()));
+    Result done = cli.answer(answers, "recover", "pki/issuer/", "--snapshot", original.snapshot());
+
+    JsonObject issuer = target.admin().get("pki/issuer/special").data();
+    assertThat(Json.texts(issuer, "manual_chain")).hasSize(2);
+    if (from == VAULT && to == OPENBAO) {
+      assertThat(done.out()).contains("leaf_not_after_behavior (so it may allow more");
+    } else {
+      assertThat(Json.text(issuer, "leaf_not_after_behavior"))
+          .hasValue(from == VAULT ? "always_enforce_err" : "truncate");
+      target
+          .admin()
+          .post("pki/issuer/special", json("{'issuer_name':'special','manual_chain':['self']}"));
+      Result compared =
+          cli.answer(
+              original.keys(),
+              "recover",
+              "pki/issuer/special",
+              "--overwrite",
+              "--dry-run",
+              "--snapshot",
+              original.snapshot());
+      assertThat(compared.out()).contains("change leaf_not_after_behavior", "change manual_chain");
+    }
   }
 
   @ParameterizedTest

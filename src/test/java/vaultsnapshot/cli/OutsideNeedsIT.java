@@ -2,13 +2,12 @@ package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
+import java.net.URI;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HexFormat;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,9 +15,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.contents.rewrite.ChangedMounts;
+import vaultsnapshot.support.everything.IdlePlugin;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -30,30 +37,36 @@ final class OutsideNeedsIT {
 
   @TempDir private Path folder;
 
-  /** The plugin's file is registered, but ends at once, as a file for another processor would. */
   @Test
   @Tag("both-products")
   void pluginsAreNamedBeforeAndAskedAfter() throws Exception {
-    Path plugins = Files.createDirectory(folder.resolve("plugins")).toRealPath();
-    Path file = Files.writeString(plugins.resolve("acme-plugin"), "#!/bin/sh\nexit 1\n");
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    String plugins = IdlePlugin.install(folder);
     try (LocalCluster cluster =
-        LocalCluster.start(1, node -> node.addProperty("plugin_directory", plugins.toString()))) {
+        LocalCluster.start(1, node -> node.addProperty("plugin_directory", plugins))) {
       BaoApi admin = cluster.admin();
-      register(admin, file, VERSION);
+      IdlePlugin.register(admin, "secret", VERSION);
       new BaoSetup(admin).kv("acme").write("a", Map.of("a", "b"));
+      admin.post("sys/auth/acme", Json.of("type", "userpass"));
+      IdlePlugin.register(admin, "auth", VERSION);
+      boolean hasNamespaces = Product.chosen() == Product.OPENBAO;
+      if (hasNamespaces) {
+        admin.post("sys/namespaces/team");
+        admin.post("team/sys/mounts/acme", Json.of("type", "kv"));
+      } else {
+        admin.post("sys/plugins/pins/auth/acme", Json.of("version", VERSION));
+      }
       String snapshot =
           ChangedMounts.withPlugin(
-                  admin.snapshot(folder.resolve("older.snap")), cluster, "acme/", "acme", VERSION)
+                  admin.snapshot(folder.resolve("older.snap")), cluster, "acme", VERSION)
               .toString();
       admin.delete("sys/mounts/acme");
 
-      register(admin, file, "v2.0.0");
+      IdlePlugin.register(admin, "secret", "v2.0.0");
       admin.delete("sys/plugins/catalog/secret/acme?version=" + VERSION);
       Result refused = run(cluster, keys(cluster), "recover", "acme/", "--snapshot", snapshot);
       assertThat(refused.err()).contains("needs the plugin 'acme v1.0.0'");
 
-      register(admin, file, VERSION);
+      IdlePlugin.register(admin, "secret", VERSION);
       Result recovered = run(cluster, keys(cluster), "recover", "acme/", "--snapshot", snapshot);
       assertThat(recovered.err()).contains("acme/ doesn't answer");
       assertThat(recovered.out()).doesNotContain("Recovered");
@@ -62,8 +75,10 @@ final class OutsideNeedsIT {
       Result restored = run(cluster, List.of(), "restore", snapshot, "--no-backup");
       assertThat(restored.exitCode()).as(restored.err()).isEqualTo(ExitCode.FAILED);
       assertThat(restored.out())
-          .containsSubsequence("the plugin acme v1.0.0, as the file acme-plugin", "No answer acme/")
-          .doesNotContain("Restored");
+          .containsSubsequence(
+              "the plugin acme v1.0.0, as the file acme-plugin", "No answer acme/", " auth/acme/: ")
+          .doesNotContain("Restored", "plugin auth/acme");
+      assertThat(restored.out().contains(" team/acme/: ")).isEqualTo(hasNamespaces);
     }
   }
 
@@ -83,6 +98,8 @@ final class OutsideNeedsIT {
                 "sys/audit/socket",
                 Json.of("type", "socket", "options", Json.of("address", address)));
         snapshot = original.admin().snapshot(folder.resolve("original.snap")).toString();
+        assertThat(run(original, List.of(), "restore", snapshot, "--dry-run").out())
+            .contains("sys/audit/socket/ (" + address + ")");
       }
       List<String> keys = Stream.concat(keys(original).stream(), keys(target).stream()).toList();
 
@@ -94,11 +111,34 @@ final class OutsideNeedsIT {
     }
   }
 
-  private static void register(BaoApi admin, Path file, String version) throws IOException {
-    String hash = HexFormat.of().formatHex(Sha256.newDigest().digest(Files.readAllBytes(file)));
-    admin.post(
-        "sys/plugins/catalog/secret/acme",
-        Json.of("command", file.getFileName().toString(), "sha256", hash, "version", version));
+  @Test
+  void rateLimitOnlyDelaysTheAnswer() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1);
+        VaultClient client =
+            new VaultClient(
+                VaultVariables.settings(new Environment(variables(cluster), new Problems())),
+                Instant.now().plus(Duration.ofMinutes(5)))) {
+      BaoApi admin = cluster.admin();
+      admin.post("sys/mounts/slow", Json.of("type", "kv"));
+      admin.post(
+          "sys/quotas/rate-limit/slow", Json.of("path", "slow/", "rate", 1, "interval", "2s"));
+      VaultSession session =
+          new VaultSession(
+              client,
+              client.findActiveNode(List.of(URI.create(cluster.vaultAddress()))),
+              VaultToken.given(new Secret(cluster.keys().rootToken())));
+
+      for (int i = 0; i < 2; i++) {
+        assertThat(MountCheck.ofAll(session, false)).isEqualTo(new MountCheck(Map.of(), List.of()));
+      }
+    }
+  }
+
+  private Map<String, String> variables(LocalCluster cluster) {
+    return Map.of(
+        "VAULT_ADDR", cluster.vaultAddress(),
+        "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+        "VAULT_TOKEN", cluster.keys().rootToken());
   }
 
   private static List<String> keys(LocalCluster cluster) {
@@ -106,12 +146,7 @@ final class OutsideNeedsIT {
   }
 
   private Result run(LocalCluster cluster, List<String> keys, String... arguments) {
-    Map<String, String> variables =
-        Map.of(
-            "VAULT_ADDR", cluster.vaultAddress(),
-            "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
-            "VAULT_TOKEN", cluster.keys().rootToken());
-    return new CommandLineProcess(folder, variables)
+    return new CommandLineProcess(folder, variables(cluster))
         .answer(
             keys,
             Stream.concat(Stream.of(arguments), Stream.of("--confirm", "127.0.0.1"))

@@ -23,6 +23,17 @@ public final class Everything {
 
   /** Fills a cluster that has no data. */
   public static Everything create(BaoApi admin, PostgresServer database) {
+    return new Everything(fill(admin, database).checks());
+  }
+
+  /** Like {@link #create}, for a cluster whose nodes have the file of {@link IdlePlugin}. */
+  public static Everything createWithPlugin(BaoApi admin, PostgresServer database) {
+    ClusterData data = fill(admin, database);
+    ProductFeatures.registeredPlugin(data);
+    return new Everything(data.checks());
+  }
+
+  private static ClusterData fill(BaoApi admin, PostgresServer database) {
     ClusterData data = new ClusterData(admin);
     SecretsEngines.create(data, database);
     LoginMethods.create(data);
@@ -39,7 +50,7 @@ public final class Everything {
       Identities.create(child);
       data.write("sys/quotas/rate-limit/special", "{'path':'team/','rate':1000000}");
     }
-    return new Everything(data.checks());
+    return data;
   }
 
   /**

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.PostgresServer;
 
@@ -17,6 +18,7 @@ final class ProductFeatures {
     lockedUser(data);
     roleOptions(data);
     restrictions(data);
+    rulesThatTheProductsReadDifferently(data);
     String capability = data.isVault() ? "subscribe" : "scan";
     data.write(
         "sys/policies/acl/special",
@@ -128,6 +130,48 @@ final class ProductFeatures {
           api ->
               Json.flag(api.get("kv2/metadata/restricted").data(), "metadata_cas_required")
                   .orElse(false));
+    }
+  }
+
+  private static void rulesThatTheProductsReadDifferently(ClusterData data) {
+    String listing =
+        "path \"kv1/*\" { capabilities = [\"%s\"] } path \"kv1/app/*\" { capabilities = [\"%s\"] }";
+    refuses(
+        data,
+        "listing",
+        data.isVault() ? listing.formatted("deny", "list") : listing.formatted("list", "deny"),
+        api -> api.call("GET", "kv1/app?list=true", Optional.empty()));
+    if (!data.isVault()) {
+      refuses(
+          data,
+          "values",
+          "path \"sys/tools/random\" { capabilities = [\"update\"] allowed_parameters = { a = [\"b\", \"c\"] } }",
+          api ->
+              api.call("POST", "sys/tools/random", Optional.of(Json.of("a", List.of("b", "c")))));
+    }
+  }
+
+  private static void refuses(
+      ClusterData data, String policy, String rules, Function<BaoApi, BaoAnswer> request) {
+    data.send("sys/policies/acl/" + policy, "{'policy':'%s'}".formatted(rules));
+    data.works(
+        "sys/policies/acl/" + policy,
+        api -> {
+          JsonObject login =
+              api.post("auth/token/create", Json.of("policies", List.of(policy))).auth();
+          return request.apply(api.withToken(login.get("client_token").getAsString())).status()
+              == 403;
+        });
+  }
+
+  /** The products store a registration differently, and only Vault can pin a version. */
+  static void registeredPlugin(ClusterData data) {
+    IdlePlugin.register(data.admin(), "secret", "v1.0.0");
+    data.works(
+        "sys/plugins/catalog/secret/acme",
+        api -> api.get("sys/plugins/catalog/secret/acme?version=v1.0.0").isSuccess());
+    if (data.isVault()) {
+      data.write("sys/plugins/pins/secret/acme", "{'version':'v1.0.0'}");
     }
   }
 

@@ -41,21 +41,26 @@ record DataFilter(
   void applyFor(OpenSnapshot target) throws IOException {
     ServerVersion server = ServerVersion.of(target);
     boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
-    Map<String, KeptMount> kept = filterNamespaces(server);
-    kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
     Optional<ProductConversion> conversion =
         sameProduct
             ? Optional.empty()
             : Optional.of(new ProductConversion(server, changes, report));
+    if (purpose == Purpose.ISOLATED) {
+      changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
+      changes.remove("core/plugin-runtime-catalog/");
+      if (!snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
+        report.addLeftOut(CONNECTING, "sys/plugins/");
+      }
+    } else if (conversion.isPresent()) {
+      conversion.get().convertCatalog(snapshot);
+    }
+    Map<String, KeptMount> kept = filterNamespaces(server);
+    kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
     for (KeptMount each : kept.values()) {
       conversion.ifPresent(
           products -> products.convert(each.mount(), each.namespace() + each.mount().path()));
     }
     filterEntries(kept, conversion);
-    if (purpose == Purpose.ISOLATED) {
-      changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
-      changes.remove("core/plugin-runtime-catalog/");
-    }
   }
 
   private Map<String, KeptMount> filterNamespaces(ServerVersion server) throws IOException {
@@ -139,7 +144,19 @@ record DataFilter(
         || !snapshot.keys(registration + "/").isEmpty();
   }
 
-  private void checkPlugin(Plugin plugin, String path) throws IOException {
+  /** Returns the plugin in the version that the target will start. */
+  private Plugin pinned(Plugin plugin) throws IOException {
+    String pin = Plugin.PINS + plugin.name();
+    return snapshot
+        .json(pin)
+        .filter(_ -> !changes.isRemoved(pin))
+        .flatMap(entry -> Json.text(entry, "version"))
+        .map(version -> new Plugin(plugin.name(), version))
+        .orElse(plugin);
+  }
+
+  private void checkPlugin(Plugin mounted, String path) throws IOException {
+    Plugin plugin = pinned(mounted);
     Optional<String> file =
         snapshot.json(plugin.registration()).flatMap(entry -> Json.line(entry, "command"));
     if (file.isPresent() && plugins.has(plugin)) {

@@ -17,6 +17,9 @@ import vaultsnapshot.recovery.contents.SnapshotOrigin;
  * @param version empty for a plugin that is built in, or was registered without one
  */
 public record Plugin(String name, String version) {
+  /** Where Vault stores the versions that overrule those of the mounts. */
+  static final String PINS = SnapshotRewriter.PLUGIN_CATALOG + "pinned/";
+
   private static final Pattern REGISTRATION =
       Pattern.compile(SnapshotRewriter.PLUGIN_CATALOG + "(.+?)(?:/(v\\d[^/]*))?");
 
@@ -32,6 +35,7 @@ public record Plugin(String name, String version) {
   /** Returns the plugins that a snapshot registers. Their names and versions aren't encrypted. */
   public static List<Plugin> registeredIn(SnapshotOrigin snapshot) {
     return snapshot.coreKeys().stream()
+        .filter(key -> !key.startsWith(PINS))
         .sorted()
         .map(REGISTRATION::matcher)
         .filter(Matcher::matches)

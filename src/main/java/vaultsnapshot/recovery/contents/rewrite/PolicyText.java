@@ -25,6 +25,8 @@ record PolicyText(String rules) {
   private static final Pattern OWN_ENTITY =
       Pattern.compile("\"identity/entity/(id|name)/\\{\\{identity\\.entity\\.\\1}}\"");
 
+  private static final Pattern IDENTITY_TEMPLATE = Pattern.compile("\\{\\{\\s*identity\\.");
+
   static PolicyText of(JsonObject stored) {
     return new PolicyText(
         STRING_OR_COMMENT.matcher(Json.text(stored, "Raw").orElse("")).replaceAll("$1"));
@@ -49,7 +51,7 @@ record PolicyText(String rules) {
   }
 
   boolean hasTemplate() {
-    return OWN_ENTITY.matcher(rules).replaceAll("").contains("{{");
+    return IDENTITY_TEMPLATE.matcher(OWN_ENTITY.matcher(rules).replaceAll("")).find();
   }
 
   /** Vault compares each value in a list that a client sends. OpenBao compares only whole lists. */

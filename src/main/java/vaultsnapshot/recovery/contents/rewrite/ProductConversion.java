@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.KvMetadata;
 import vaultsnapshot.recovery.contents.KvMount;
 import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.ProtobufMessage;
 import vaultsnapshot.recovery.contents.ServerVersion;
 import vaultsnapshot.recovery.contents.StoredJson;
@@ -25,6 +27,10 @@ final class ProductConversion {
 
   private static final String LOCKED_USERS = "core/login/";
   private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
+
+  /** The kinds of plugins that both products have, with the numbers that both can read. */
+  private static final Map<String, Integer> PLUGIN_KINDS =
+      Map.of("auth", 1, "database", 2, "secret", 3);
 
   /** No password changes at an unexpected time before the user has chosen a period. */
   private static final Duration LONG_PERIOD = Duration.ofDays(365);
@@ -75,6 +81,29 @@ final class ProductConversion {
       leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
     } else if (entry.is("database", "static-role/") && !changes.isRemoved(entry.key())) {
       replaceSchedule(entry);
+    }
+  }
+
+  /**
+   * Vault stores the kind of a plugin as a word. OpenBao never becomes active if its catalog has an
+   * entry that it can't read.
+   */
+  void convertCatalog(OpenSnapshot snapshot) throws IOException {
+    for (String key : snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG)) {
+      String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG.length());
+      Integer kind = PLUGIN_KINDS.get(name.replaceFirst("/.*", ""));
+      if (key.startsWith(Plugin.PINS)) {
+        changes.remove(key);
+        report.addLeftOut(
+            target + " can't pin a plugin, so each mount runs the version in its own settings",
+            key.replace(Plugin.PINS, "sys/plugins/pins/"));
+      } else if (kind == null) {
+        leaveOut(key, "sys/plugins/catalog/" + name);
+      } else if (!changes.isRemoved(key)) {
+        JsonObject registration = snapshot.json(key).orElseThrow();
+        registration.addProperty("type", kind);
+        changes.put(key, registration);
+      }
     }
   }
 

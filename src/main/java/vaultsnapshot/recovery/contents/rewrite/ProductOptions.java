@@ -74,6 +74,7 @@ public final class ProductOptions {
               POLICY,
               "denied_parameters for the values in a list",
               policy(PolicyText::deniesValues)),
+          widens(POLICY, "Vault's order of wildcard rules for 'list'", listsMoreIn(true)),
           breaks(
               POLICY,
               "allowed_parameters for the values in a list",
@@ -143,6 +144,11 @@ public final class ProductOptions {
           breaks(CORS, "allow_credentials"),
           // The servers' descriptions of their API don't show the following ones.
           widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
+          widens(
+              POLICY,
+              "allowed_parameters that refuse lists of their values",
+              policy(PolicyText::allowsValues)),
+          widens(POLICY, "OpenBao's order of wildcard rules for 'list'", listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
 
   private ProductOptions() {}
@@ -229,6 +235,10 @@ public final class ProductOptions {
 
   private static Predicate<JsonObject> policy(Predicate<PolicyText> test) {
     return json -> test.test(PolicyText.of(json));
+  }
+
+  private static Predicate<JsonObject> listsMoreIn(boolean openBao) {
+    return policy(text -> ListingRules.allowMoreIn(openBao, text));
   }
 
   private static boolean hasPkiTemplate(JsonObject role) {

@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.MountTables;
+import vaultsnapshot.recovery.contents.Namespace;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -18,23 +19,26 @@ import vaultsnapshot.support.servers.LocalCluster;
 public final class ChangedMounts {
   private ChangedMounts() {}
 
-  /** Writes a copy of the cluster's snapshot in which the engine at this path has the plugin. */
-  public static Path withPlugin(
-      Path file, LocalCluster cluster, String path, String name, String version)
+  /** Writes a copy of the snapshot in which each mount with the plugin's name has the plugin. */
+  public static Path withPlugin(Path file, LocalCluster cluster, String name, String version)
       throws IOException {
     try (OpenSnapshot snapshot = open(file, cluster)) {
-      MountTables tables = new MountTables(snapshot, "");
-      List<Mount> mounts = new ArrayList<>();
-      for (Mount mount : tables.mounts()) {
-        JsonObject description = mount.description().deepCopy();
-        if (mount.path().equals(path)) {
-          description.addProperty("type", name);
-          description.addProperty("plugin_version", version);
-        }
-        mounts.add(new Mount(mount.table(), description));
-      }
       ChangedEntries changes = new ChangedEntries(snapshot);
-      new MountTableWriter(tables, changes).write(mounts, tables.haveVaultsForm());
+      List<String> folders = new ArrayList<>(Namespace.folders(snapshot).values());
+      folders.add("");
+      for (String folder : folders) {
+        MountTables tables = new MountTables(snapshot, folder);
+        List<Mount> mounts = new ArrayList<>();
+        for (Mount mount : tables.mounts()) {
+          JsonObject description = mount.description().deepCopy();
+          if (mount.path().endsWith(name + "/")) {
+            description.addProperty("type", name);
+            description.addProperty("plugin_version", version);
+          }
+          mounts.add(new Mount(mount.table(), description));
+        }
+        new MountTableWriter(tables, changes).write(mounts, tables.haveVaultsForm());
+      }
       Path copy = file.resolveSibling("with-plugin.snap");
       try (OutputStream out = Files.newOutputStream(copy)) {
         new RewrittenArchive(snapshot, snapshot, changes).writeTo(out);

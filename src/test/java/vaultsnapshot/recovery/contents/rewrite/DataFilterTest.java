@@ -22,6 +22,7 @@ final class DataFilterTest {
 
   private final OpenSnapshot target = OpenableSnapshots.openBao();
   private final RewriteReport report = new RewriteReport();
+  private final ChangedEntries added = new ChangedEntries(target);
   private ChangedEntries changes;
 
   DataFilterTest() throws IOException {}
@@ -66,6 +67,14 @@ final class DataFilterTest {
         .contains("acme v1.0.0", "register it", "database/");
   }
 
+  @Test
+  void pinnedVersionOverrulesThatOfTheEngine() throws IOException {
+    added.put(Plugin.PINS + "secret/acme", Json.of("version", "v2.0.0"));
+    filter(
+        "acme", "v1.0.0", Purpose.MOVE, name -> Set.of(name.equals("secret/acme") ? "v1.0.0" : ""));
+    assertThat(report.tasks()).singleElement().asString().contains("acme v2.0.0");
+  }
+
   private List<String> removed() {
     return Stream.of(ENGINE + "role/app", LEASE, STATIC_ROLE, QUOTA)
         .filter(changes::isRemoved)
@@ -74,7 +83,6 @@ final class DataFilterTest {
 
   private void filter(String type, String version, Purpose purpose, Plugin.Catalog plugins)
       throws IOException {
-    ChangedEntries added = new ChangedEntries(target);
     added.put(
         "core/mounts/db",
         Json.of(

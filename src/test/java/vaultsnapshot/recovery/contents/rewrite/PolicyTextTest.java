@@ -28,6 +28,31 @@ final class PolicyTextTest {
     assertThat(policy(text).deniesValues()).isEqualTo(denies);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | false | path "a/b/*" { capabilities = ["deny"] }
+          false | true  | path "a/+" { capabilities = ["list"] } path "a/+/b" { policy = "deny" }
+          false | true  | path "a/*" { capabilities = ["read"] } path "a/{{identity.entity.id}}/*" { policy = "write" }
+          true  | false | {"path": {"a/*": {"denied_parameters": {"b": []}, "capabilities": ["list"]}, "a/b/*": {"capabilities": []}}}
+          false | false | path "a/*" { capabilities = ["read", "list"] } path "a/b/*" { capabilities = ["list"] }
+          false | false | path "a/data/*" { capabilities = ["read"] } path "a/metadata/*" { capabilities = ["list"] }
+          false | false | path "a/*" { capabilities = ["list"] } path "a/b" { capabilities = ["deny"] }
+          """)
+  void onlyCompetingWildcardsChangeListings(boolean inVault, boolean inOpenBao, String text) {
+    assertThat(ListingRules.allowMoreIn(false, policy(text))).isEqualTo(inVault);
+    assertThat(ListingRules.allowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
+  }
+
+  @Test
+  void filterOfAListIsNoIdentityTemplate() {
+    assertThat(policy("path \"a/{{ identity.entity.id }}\" {}").hasTemplate()).isTrue();
+    assertThat(policy("list_scan_response_keys_filter_path = \"a/{{ .key }}\"").hasTemplate())
+        .isFalse();
+  }
+
   /** Comments of any content neither hide a rule nor make one up. */
   @Test
   void commentsChangeNothing() {

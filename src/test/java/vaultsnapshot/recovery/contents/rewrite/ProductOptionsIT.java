@@ -96,6 +96,7 @@ final class ProductOptionsIT {
           database/config/a {'plugin_name':'postgresql-database-plugin','verify_connection':false,'connection_url':'postgresql://127.0.0.1:1','tls_ca':'CERTIFICATE'}
           sys/policies/acl/a {'policy':'path "a" { denied_parameters = { a = ["b"] } allowed_parameters = { b = ["c"] } }'}
           sys/policies/acl/b {'policy':'path "a" { control_group = { factor "a" { identity { group_names = ["a"] approvals = 1 } } } }'}
+          sys/policies/acl/c {'policy':'path "a/+" { capabilities = ["deny"] }'}
           """,
           Product.OPENBAO,
           """
@@ -114,6 +115,7 @@ final class ProductOptionsIT {
           sys/config/cors {'allowed_origins':'https://a.example','allow_credentials':true}
           sys/policies/acl/a {'policy':'path "{{identity.entity.name}}" { capabilities = ["read"] }','ttl':'1h','cas_required':true,'cas':-1}
           sys/policies/acl/b {'policy':'path "a" { control_group = { ttl = "1h" factor "a" { controlled_capabilities = ["read"] identity { group_names = ["a"] approvals = 1 } } } }'}
+          sys/policies/acl/c {'policy':'path "a/*" { capabilities = ["deny"] } path "b" { allowed_parameters = { b = ["c"] } }'}
           transit/keys/a {}
           """);
 
@@ -132,6 +134,9 @@ final class ProductOptionsIT {
       new EnumMap<>(Product.class);
   private static final Map<Product, OpenSnapshot> ORDINARY = new EnumMap<>(Product.class);
   private static final Map<Product, OpenSnapshot> WITH_OPTIONS = new EnumMap<>(Product.class);
+
+  /** The policies of {@link #listingPolicies} with which a server lists {@code ssh/roles/}. */
+  private static final Map<Product, List<String>> LISTING = new EnumMap<>(Product.class);
 
   @BeforeAll
   static void askBothServers() throws IOException {
@@ -182,6 +187,7 @@ final class ProductOptionsIT {
           admin.delete("transit/keys/a/soft-delete");
         }
         WITH_OPTIONS.put(product, snapshot(cluster));
+        LISTING.put(product, policiesThatList(admin));
       }
     }
   }
@@ -233,6 +239,50 @@ final class ProductOptionsIT {
   void ordinaryMoveNamesNothing(Product product) throws IOException {
     RewriteReport report = move(ORDINARY.get(product), product);
     assertThat(List.of(report.wider(), report.leftOut(), report.tasks())).allMatch(List::isEmpty);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachPolicyThatListsOnlyInTheTargetIsFound(Product target) {
+    assertThat(LISTING.get(target))
+        .filteredOn(policy -> !LISTING.get(other(target)).contains(policy))
+        .hasSizeGreaterThan(5)
+        .filteredOn(
+            policy -> !ListingRules.allowMoreIn(target == Product.OPENBAO, new PolicyText(policy)))
+        .isEmpty();
+  }
+
+  /** Returns each pair of a rule that lists and one that doesn't. */
+  private static List<String> listingPolicies() {
+    List<String> paths =
+        List.of(
+            "*",
+            "ssh/*",
+            "ssh/ro*",
+            "ssh/roles/*",
+            "ssh/roles/+",
+            "ssh/+",
+            "ssh/+/",
+            "ssh/+/*",
+            "+/roles");
+    String rules =
+        "path \"%s\" { capabilities = [\"list\"] } path \"%s\" { capabilities = [\"read\"] }";
+    return paths.stream()
+        .flatMap(one -> paths.stream().map(two -> rules.formatted(one, two)))
+        .toList();
+  }
+
+  private static List<String> policiesThatList(BaoApi admin) {
+    JsonObject login = admin.post("auth/token/create", Json.of("policies", List.of("pair"))).auth();
+    BaoApi client = admin.withToken(login.get("client_token").getAsString());
+    List<String> listing = new ArrayList<>();
+    for (String policy : listingPolicies()) {
+      admin.post("sys/policies/acl/pair", Json.of("policy", policy));
+      if (client.call("GET", "ssh/roles?list=true", Optional.empty()).isSuccess()) {
+        listing.add(policy);
+      }
+    }
+    return listing;
   }
 
   private static boolean describes(Option row, String path, String option) {
