@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
 import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 
 /** The CA certificates of a PKI engine, with their keys, and the engine's roles. */
-final class CertificateAuthorities implements Items {
+final class CertificateAuthorities implements ApiItems {
   static final Pattern ENTRIES =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 

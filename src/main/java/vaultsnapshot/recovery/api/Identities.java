@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.items.RecordNames;
  * Entities and groups, with their aliases and members. They go through the API, because many share
  * a record, and a login may have created a second entity since.
  */
-final class Identities implements Items {
+final class Identities implements ApiItems {
   static final String PATH = "identity/";
 
   private static final String NEW_ID =

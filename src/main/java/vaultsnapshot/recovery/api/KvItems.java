@@ -36,7 +36,7 @@ record KvItems(
     JsonObject engineConfig,
     boolean overwrite,
     Set<String> deleted)
-    implements Items {
+    implements ApiItems {
   static KvItems of(
       RecoveryRequest request,
       KvSecrets secrets,

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 
 /** The settings of engines and login methods that {@code vault secrets tune} changes. */
-record MountSettings(DataApi api, List<Mount> mounts) implements Items {
+record MountSettings(DataApi api, List<Mount> mounts) implements ApiItems {
   private static final JsonPrimitive SYSTEM = new JsonPrimitive("system");
 
   /** What to send to switch a setting off. */

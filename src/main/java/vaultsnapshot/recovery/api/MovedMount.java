@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.contents.Mount;
  *
  * @param from its path now
  */
-public record MovedMount(DataApi api, Mount mount, String from) implements Items {
+public record MovedMount(DataApi api, Mount mount, String from) implements ApiItems {
   private static final Duration MOVE_LIMIT = Duration.ofMinutes(2);
 
   /** Returns it if the token can see it at another path. */

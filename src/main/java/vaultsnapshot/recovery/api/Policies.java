@@ -27,7 +27,8 @@ import vaultsnapshot.recovery.contents.rewrite.StoredFields;
  *
  * @param policies by their names
  */
-record Policies(DataApi api, Products products, Map<String, JsonObject> policies) implements Items {
+record Policies(DataApi api, Products products, Map<String, JsonObject> policies)
+    implements ApiItems {
   static final String PATH = "sys/policies/acl/";
   private static final Pattern PATHS = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
 

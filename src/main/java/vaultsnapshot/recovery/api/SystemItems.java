@@ -12,12 +12,12 @@ import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.Namespace;
 
 /** The kinds of items below {@code sys/}. */
-record SystemItems(List<Items> kinds) implements Items {
+record SystemItems(List<ApiItems> kinds) implements ApiItems {
   /** Reads only the kinds that the selection can contain. */
   static SystemItems of(
       DataApi api, Task<Products> products, Namespace snapshot, Mount system, Selection selection)
       throws IOException, InterruptedException {
-    List<Items> kinds = new ArrayList<>();
+    List<ApiItems> kinds = new ArrayList<>();
     if (selection.touches("sys/quotas/") || selection.touches("sys/policies/password/")) {
       kinds.add(SystemSettings.of(api, snapshot, system));
     }
@@ -32,7 +32,7 @@ record SystemItems(List<Items> kinds) implements Items {
 
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    for (Items kind : kinds) {
+    for (ApiItems kind : kinds) {
       kind.read(receiver);
     }
   }

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.items.ItemTable;
  *
  * @param entries by their keys below {@code sys/}
  */
-record SystemSettings(DataApi api, Map<String, JsonObject> entries) implements Items {
+record SystemSettings(DataApi api, Map<String, JsonObject> entries) implements ApiItems {
   private static final Pattern ENTRIES =
       Pattern.compile("password_policy/.+|quotas/(config|rate-limit/.+)");
 

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
  * @param engine the engine's path in the snapshot
  */
 record TransitKeys(DataApi api, Products products, TransitBackups backups, String engine)
-    implements Items {
+    implements ApiItems {
   private static final List<String> SETTINGS =
       List.of(
           "min_decryption_version",

@@ -1,5 +1,6 @@
 /**
- * Compares and writes each kind of item that Vault's API can bring back. {@code Items} lists them.
+ * Compares and writes each kind of item that Vault's API can bring back. {@code ApiItems} lists
+ * them.
  */
 @NullMarked
 package vaultsnapshot.recovery.api;

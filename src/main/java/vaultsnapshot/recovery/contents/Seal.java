@@ -65,14 +65,6 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
   }
 
   private String stableKeyId() {
-    return SealServices.keyChosenBy(this)
-        .orElseGet(() ->
-            switch (type) {
-              case "static" -> keyId;
-              // Its snapshots can't be decrypted, but a cluster with the same key takes them.
-              case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
-              // Other seals store only the key's version, which changes with each rotation.
-              default -> "";
-            });
+    return SealServices.stableKeyId(this);
   }
 }

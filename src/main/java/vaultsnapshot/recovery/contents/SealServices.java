@@ -10,8 +10,10 @@ import java.util.stream.Collectors;
 /**
  * The services outside a cluster that can have its seal's key.
  *
- * <p><b>To add a seal</b>, implement {@link Service} as {@link KmsSealKey} does, and add it to
- * {@link #all}. Every command then opens its snapshots and restores into its clusters.
+ * <p><b>To add a seal</b>, implement {@link Service} as {@link AwsKmsSeal} does, and add it to
+ * {@link #all}. Every command then opens its snapshots and restores into its clusters. No other
+ * class changes for a seal that wraps a data key, as those of the clouds do. In {@code pom.xml},
+ * give its library the scope {@code provided}, which keeps it out of the function's package.
  *
  * @param variables the environment variables
  * @param beforeUse receives the name of a key before each request, such as {@code KMS key ARN}
@@ -38,7 +40,7 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
   }
 
   private List<Service> all() {
-    return List.of(new KmsSealKey(beforeUse), new TransitSealKey(variables, beforeUse));
+    return List.of(new AwsKmsSeal(beforeUse), new TransitSeal(variables, beforeUse));
   }
 
   private Optional<Service> find(Seal seal) {
@@ -61,6 +63,19 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
     return new SealServices(Map.of(), _ -> {})
         .find(seal)
         .flatMap(service -> service.keyChosenBy(seal.keyId()));
+  }
+
+  /** Returns what stays the same while a cluster keeps its key. */
+  static String stableKeyId(Seal seal) {
+    return keyChosenBy(seal)
+        .orElseGet(() ->
+            switch (seal.type()) {
+              case "static" -> seal.keyId();
+              // It has no service here, but a cluster with the same key takes its snapshots.
+              case "gcpckms" -> seal.keyId().replaceFirst("/cryptoKeyVersions/.*", "");
+              // Other seals store only the key's version, which changes with each rotation.
+              default -> "";
+            });
   }
 
   /** Returns whether the user's credentials can decrypt snapshots with this seal. */

@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.api.ApiItems;
 import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Items;
 import vaultsnapshot.recovery.api.Selection;
 
 /**
@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.api.Selection;
  *
  * @param prefix the namespace's path below {@code VAULT_NAMESPACE}, with a slash at its end
  */
-record ItemsInNamespace(String prefix, Items items) implements Items {
+record ItemsInNamespace(String prefix, ApiItems items) implements ApiItems {
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     items.read(item -> receiver.accept(withPrefix(item)));

@@ -35,7 +35,7 @@ final class RecordPlanner {
   private static final String ONLY_WHOLE = "Recover the whole engine, or use 'restore'.";
 
   private final RecoveryRequest request;
-  private final RecoveryPlanner planner;
+  private final PlanBuilder planner;
   private final OpenSnapshot older;
   private final RecordNames names;
 
@@ -47,7 +47,7 @@ final class RecordPlanner {
 
   private final List<Selection> selections = new ArrayList<>();
 
-  RecordPlanner(RecoveryRequest request, RecoveryPlanner planner, OpenSnapshot older)
+  RecordPlanner(RecoveryRequest request, PlanBuilder planner, OpenSnapshot older)
       throws IOException {
     this.request = request;
     this.planner = planner;
@@ -92,7 +92,7 @@ final class RecordPlanner {
       if (!matched
           && !old.isEmpty()
           && selections.stream().anyMatch(selection -> selection.contains(part))) {
-        throw RecoveryPlanner.unmatchedExclusion(part);
+        throw PlanBuilder.unmatchedExclusion(part);
       }
     }
     old.values().removeIf(item -> item.main().isEmpty());

@@ -71,8 +71,8 @@ public record RecoveryPlan(
       Task<PresentCluster> cluster,
       IntConsumer compared)
       throws IOException, InterruptedException {
-    RecoveryPlanner planner = new RecoveryPlanner(request, compared);
-    new Ways(request, snapshot, planner, cluster).chooseAll();
+    PlanBuilder planner = new PlanBuilder(request, compared);
+    new PathPlanner(request, snapshot, planner, cluster).chooseAll();
     return planner.plan();
   }
 

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.recovery.api.ApiItems;
 import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Items;
 import vaultsnapshot.recovery.api.Selection;
 
 /**
@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.api.Selection;
  * @param settings the engine's own. They come first, because they limit new secrets
  */
 record SelectedItems(
-    Selection selection, List<Selection> excluded, List<Item> settings, Items items) {
+    Selection selection, List<Selection> excluded, List<Item> settings, ApiItems items) {
   /** Gets an item with its path in the live cluster. */
   @FunctionalInterface
   interface Action {

@@ -20,10 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.api.ApiItems;
 import vaultsnapshot.recovery.api.Difference;
 import vaultsnapshot.recovery.api.Difference.State;
 import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Items;
 import vaultsnapshot.recovery.api.RecoveryRequest;
 import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
@@ -193,7 +193,7 @@ final class RecoveryTest {
 
   private RecoveryPlan plan(RecoveryRequest request, Selection... selections)
       throws IOException, InterruptedException {
-    RecoveryPlanner planner = new RecoveryPlanner(request, _ -> {});
+    PlanBuilder planner = new PlanBuilder(request, _ -> {});
     for (Selection selection : selections) {
       planner.add(selection, List.of(), items());
     }
@@ -209,7 +209,7 @@ final class RecoveryTest {
   }
 
   /** Returns the snapshot's items. The names of some of them say what goes wrong. */
-  private Items items() {
+  private ApiItems items() {
     return receiver -> {
       for (Map.Entry<String, String> item : snapshot.entrySet()) {
         receiver.accept(

@@ -17,11 +17,11 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The AWS SDK reads its settings from system properties, which other tests must not see. */
 @Isolated
-final class KmsSealKeyTest {
+final class AwsKmsSealTest {
   private static final String LOST = "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234";
   private static final String REPLICA = "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234";
 
-  private final KmsSealKey key = new KmsSealKey(_ -> {});
+  private final AwsKmsSeal key = new AwsKmsSeal(_ -> {});
 
   @AutoClose private final MockWebServer kms = new MockWebServer();
   private Map<String, String> properties = Map.of();

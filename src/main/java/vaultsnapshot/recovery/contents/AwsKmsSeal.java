@@ -27,7 +27,7 @@ import vaultsnapshot.core.text.Printable;
  *
  * @param beforeUse receives the key's name before each request
  */
-record KmsSealKey(Consumer<String> beforeUse) implements SealServices.Service {
+record AwsKmsSeal(Consumer<String> beforeUse) implements SealServices.Service {
   private static final Pattern ARN = Pattern.compile("arn:[^:]+:kms:([a-z0-9-]+):[^:]*:.+");
 
   @Override

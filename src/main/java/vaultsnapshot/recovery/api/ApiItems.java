@@ -19,11 +19,11 @@ import vaultsnapshot.recovery.contents.TransitBackups;
  * All items of one kind in an engine of a snapshot, such as its secrets. There can be too many to
  * keep them in memory. A new kind implements this interface, and gets a line in {@link #readerFor}.
  */
-public interface Items {
+public interface ApiItems {
   /** Reads the items of an engine, for the live engine that gets them. */
   @FunctionalInterface
   interface Reader {
-    Items read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
+    ApiItems read(Selection selection, LiveEngine live) throws IOException, InterruptedException;
   }
 
   /** Decides how the API writes an engine's data back. Other items come back as their records. */

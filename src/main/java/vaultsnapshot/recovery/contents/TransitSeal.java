@@ -32,7 +32,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  * @param variables the environment. A message names neither the server nor the key
  * @param beforeUse receives the key's name and address before each request
  */
-record TransitSealKey(Map<String, String> variables, Consumer<String> beforeUse)
+record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     implements SealServices.Service {
   private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
   private static final String NAME = "\\w[\\w.@-]*";

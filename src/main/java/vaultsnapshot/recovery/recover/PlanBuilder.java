@@ -19,10 +19,10 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.api.ApiItems;
 import vaultsnapshot.recovery.api.Difference;
 import vaultsnapshot.recovery.api.Difference.State;
 import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Items;
 import vaultsnapshot.recovery.api.MissingEngine;
 import vaultsnapshot.recovery.api.RecoveryRequest;
 import vaultsnapshot.recovery.api.Selection;
@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Decision;
 
 /** Compares items of a snapshot with the live cluster, and collects the plan. It writes nothing. */
-final class RecoveryPlanner {
+final class PlanBuilder {
   private static final int SHOWN = 20;
 
   private final RecoveryRequest request;
@@ -52,7 +52,7 @@ final class RecoveryPlanner {
   /**
    * @param progress receives the number of compared items
    */
-  RecoveryPlanner(RecoveryRequest request, IntConsumer progress) {
+  PlanBuilder(RecoveryRequest request, IntConsumer progress) {
     this.request = request;
     this.progress = progress;
   }
@@ -95,7 +95,7 @@ final class RecoveryPlanner {
    *
    * @throws MissingFromSnapshotException if there are none
    */
-  void add(Selection selection, List<Item> settings, Items items)
+  void add(Selection selection, List<Item> settings, ApiItems items)
       throws IOException, InterruptedException {
     List<Selection> excluded = request.excluded();
     AtomicInteger found = new AtomicInteger();
@@ -103,7 +103,7 @@ final class RecoveryPlanner {
     TreeSet<String> others = new TreeSet<>();
     List<Selection> unmatched =
         new ArrayList<>(excluded.stream().filter(selection::contains).toList());
-    Items counted =
+    ApiItems counted =
         receiver ->
             items.read(item -> {
               unmatched.removeIf(part -> part.targetOf(item.path()).isPresent());

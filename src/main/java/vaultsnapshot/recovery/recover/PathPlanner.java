@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.pause.PresentCluster;
  * Decides how each path comes back: through the API where that is exact, otherwise as its records,
  * and a disabled engine as a whole. Only the first way needs no pause.
  */
-final class Ways {
+final class PathPlanner {
   /** What {@code diff} shows, but isn't an item of an engine. */
   private static final Map<String, String> IMPOSSIBLE =
       Map.of(
@@ -36,7 +36,7 @@ final class Ways {
 
   private final RecoveryRequest request;
   private final OpenSnapshot snapshot;
-  private final RecoveryPlanner planner;
+  private final PlanBuilder planner;
   private final Task<PresentCluster> cluster;
   private final RecordPlanner records;
 
@@ -46,10 +46,10 @@ final class Ways {
   /** Whether a path is that of a whole engine, or can be one in an older snapshot. */
   private boolean hasEngine;
 
-  Ways(
+  PathPlanner(
       RecoveryRequest request,
       OpenSnapshot snapshot,
-      RecoveryPlanner planner,
+      PlanBuilder planner,
       Task<PresentCluster> cluster)
       throws IOException {
     this.request = request;
@@ -134,7 +134,8 @@ final class Ways {
                 new MissingFromSnapshotException(
                     "%s isn't in this snapshot. Its engines and login methods are: %s"
                         .formatted(typed.path(), String.join(", ", home.enginePaths()))));
-    ApiWay viaApi = new ApiWay(request.in(namespace, prefix), home, engine, prefix, planner);
+    ApiPlanner viaApi =
+        new ApiPlanner(request.in(namespace, prefix), home, engine, prefix, planner);
     boolean isEngine = inner.asFolder().path().equals(engine.path());
     if (request.version().isPresent() && (isEngine || !engine.type().matches("kv|generic"))) {
       throw new InvalidInputException("--secret-version", "needs the path of one KV secret");

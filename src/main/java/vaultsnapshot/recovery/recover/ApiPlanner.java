@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.api.ApiItems;
 import vaultsnapshot.recovery.api.EngineSettings;
 import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Items;
 import vaultsnapshot.recovery.api.LiveEngine;
 import vaultsnapshot.recovery.api.MissingEngine;
 import vaultsnapshot.recovery.api.MovedMount;
@@ -24,12 +24,8 @@ import vaultsnapshot.recovery.contents.Namespace;
  * @param request with the paths in the engine's namespace
  * @param prefix what the user has typed before these paths
  */
-record ApiWay(
-    RecoveryRequest request,
-    Namespace snapshot,
-    Mount engine,
-    String prefix,
-    RecoveryPlanner planner) {
+record ApiPlanner(
+    RecoveryRequest request, Namespace snapshot, Mount engine, String prefix, PlanBuilder planner) {
   /**
    * Returns false if the API can't write this engine's data.
    *
@@ -46,7 +42,7 @@ record ApiWay(
       add(typed.asFolder(), List.of(), moved.get());
       return true;
     }
-    Items.Reader reader = Items.readerFor(request, snapshot, engine);
+    ApiItems.Reader reader = ApiItems.readerFor(request, snapshot, engine);
     if (reader == null) {
       return false;
     }
@@ -70,7 +66,7 @@ record ApiWay(
       throw new ExplainedException(
           "A CA or its key keeps its name. With --to, change only the engine.");
     }
-    Items items = reader.read(selection, live);
+    ApiItems items = reader.read(selection, live);
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
       planner.addEngine(new MissingEngine(api, engine, live.path(), prefix + live.path()));
@@ -114,7 +110,7 @@ record ApiWay(
     return true;
   }
 
-  private void add(Selection selection, List<Item> settings, Items items)
+  private void add(Selection selection, List<Item> settings, ApiItems items)
       throws IOException, InterruptedException {
     ItemsInNamespace typed = new ItemsInNamespace(prefix, items);
     planner.add(
