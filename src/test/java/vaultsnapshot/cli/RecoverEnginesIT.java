@@ -274,6 +274,28 @@ final class RecoverEnginesIT {
   }
 
   @Test
+  void chainComesBackIfItsCasAreTypedOneByOne() {
+    api.post("sys/mounts/chain", json("{'type': 'pki'}"));
+    for (String name : List.of("a", "b")) {
+      api.post(
+          "chain/root/generate/internal",
+          Json.of("common_name", name, "issuer_name", name, "key_type", "ec"));
+    }
+    api.post("chain/issuer/a", json("{'issuer_name': 'a', 'manual_chain': ['self', 'b']}"));
+    String file = snapshot("chain");
+    api.delete("sys/mounts/chain");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(
+            cli.run(
+                answers("yes"), "recover", "chain/issuer/a", "chain/issuer/b", "--snapshot", file))
+        .as(cli::err)
+        .isZero();
+
+    assertThat(Json.texts(api.get("chain/issuer/a").data(), "manual_chain")).hasSize(2);
+  }
+
+  @Test
   void engineLosesSettingsThatWereFirstSetLater() {
     RecoverIT.mount(api, "tuned", "2");
     api.post("tuned/data/app", json("{'data': {'password': 'old'}}"));

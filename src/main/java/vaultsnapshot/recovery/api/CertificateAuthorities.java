@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.contents.StoredJson;
@@ -105,8 +106,9 @@ final class CertificateAuthorities implements ApiItems {
 
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    // Between the plan and the writing, another path can have brought a CA back.
-    for (String id : live.exists() ? api.list(live.path() + "issuers") : List.<String>of()) {
+    // Between the plan and the writing, another path can have brought the engine or a CA back.
+    Task<List<String>> ids = () -> api.list(live.path() + "issuers");
+    for (String id : live.exists() ? ids.run() : Task.unlessRefused(ids).orElse(List.of())) {
       readLiveIssuer(id);
     }
     Map<String, JsonObject> keys = entries("config/key/");
@@ -119,10 +121,7 @@ final class CertificateAuthorities implements ApiItems {
       Optional<JsonObject> key = issuer.keyId().map(keys::get);
       issuer.keyId().ifPresent(pending::remove);
       receiver.accept(
-          new Item(
-                  engine + "issuer/" + issuer.name().orElse(issuer.id()),
-                  _ -> compareIssuer(issuer, key),
-                  _ -> writeIssuer(issuer, key))
+          new Item(pathOf(issuer), _ -> compareIssuer(issuer, key), _ -> writeIssuer(issuer, key))
               .losing(() -> issuer.lost(entryOf(issuer), products.toOpenBao()))
               .losing(() -> StoredFields.otherThan(KEY_FIELDS, key.orElse(Json.of()))));
     }
@@ -165,10 +164,18 @@ final class CertificateAuthorities implements ApiItems {
     return true;
   }
 
-  /** CAs come before the paths that name them. */
+  /** CAs come before the paths that name them, also before the CAs whose chains do. */
   @Override
   public int rank(Selection selection) {
-    return selection.touches(engine + "issuer/") ? 0 : 1;
+    return issuers.values().stream()
+        .filter(issuer -> selection.targetOf(pathOf(issuer)).isPresent())
+        .mapToInt(issuer -> issuer.manualChain().size())
+        .min()
+        .orElse(issuers.size() + 1);
+  }
+
+  private String pathOf(StoredIssuer issuer) {
+    return engine + "issuer/" + issuer.name().orElse(issuer.id());
   }
 
   private JsonObject entryOf(StoredIssuer issuer) {
