@@ -103,6 +103,9 @@ final class NextSteps {
     }
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
         + (seal.isShamir() ? " Repeat its unseal command for each key." : "")
+        + (comparison.target().openBao()
+            ? " A node that was down must first run and catch up, and then be restarted."
+            : "")
         + nodes.stream()
             .map(node ->
                 "\n  " + restart(comparison, node) + "\n  " + unseal(comparison, node, seal))

@@ -198,6 +198,8 @@ final class RestoreIT {
               .run("restore", "newest", "--confirm", "production");
       assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(done.out()).doesNotContain(tunnel.address().toString());
+      assertThat(done.out().contains("must first run and catch up"))
+          .isEqualTo(Product.chosen() == Product.OPENBAO);
       restartNodes(done.out(), production.keys().rootToken());
     }
     checkEveryNode(token, "app/db", 200);
