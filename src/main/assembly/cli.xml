@@ -48,17 +48,11 @@
       <outputDirectory>/</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>provided</scope>
-      <includes>
-        <include>info.picocli:picocli:*</include>
-        <include>software.amazon.awssdk:kms:*</include>
-        <include>software.amazon.awssdk:cloudformation:*</include>
-        <include>software.amazon.awssdk:lambda:*</include>
-        <include>software.amazon.awssdk:sns:*</include>
-        <include>software.amazon.awssdk:sts:*</include>
-        <include>software.amazon.awssdk:sso:*</include>
-        <include>software.amazon.awssdk:ssooidc:*</include>
-        <include>software.amazon.awssdk:signin:*</include>
-      </includes>
+      <excludes>
+        <exclude>org.apache.commons:*</exclude>
+        <exclude>commons-codec:*</exclude>
+        <exclude>commons-io:*</exclude>
+      </excludes>
       <unpack>true</unpack>
       <unpackOptions>
         <excludes>
