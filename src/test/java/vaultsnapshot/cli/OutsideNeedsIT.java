@@ -2,19 +2,25 @@ package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultVariables;
@@ -28,6 +34,7 @@ import vaultsnapshot.recovery.contents.rewrite.ChangedMounts;
 import vaultsnapshot.support.everything.IdlePlugin;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
 
@@ -79,6 +86,62 @@ final class OutsideNeedsIT {
               "the plugin acme v1.0.0, as the file acme-plugin", "No answer acme/", " auth/acme/: ")
           .doesNotContain("Restored", "plugin auth/acme");
       assertThat(restored.out().contains(" team/acme/: ")).isEqualTo(hasNamespaces);
+    }
+  }
+
+  @Test
+  @Tag("vault")
+  void realPluginAnswersAfterAMoveToTheOtherProductAndBack() throws Exception {
+    Path plugins = Files.createDirectory(folder.resolve("plugins")).toRealPath();
+    Path file =
+        Files.copy(
+            InstalledTools.plugin(), plugins.resolve("notes"), StandardCopyOption.COPY_ATTRIBUTES);
+    String hash = HexFormat.of().formatHex(Sha256.newDigest().digest(Files.readAllBytes(file)));
+    Consumer<JsonObject> withPlugins =
+        node -> node.addProperty("plugin_directory", plugins.toString());
+    try (LocalCluster vault = LocalCluster.start(Product.VAULT, 1, withPlugins);
+        LocalCluster openBao = LocalCluster.start(Product.OPENBAO, 1, withPlugins)) {
+      for (LocalCluster cluster : List.of(vault, openBao)) {
+        cluster
+            .admin()
+            .post(
+                "sys/plugins/catalog/secret/notes",
+                Json.of("command", "notes", "sha256", hash, "version", VERSION));
+      }
+      vault
+          .admin()
+          .post(
+              "sys/mounts/notes",
+              Json.of("type", "notes", "config", Json.of("plugin_version", VERSION)));
+      for (List<LocalCluster> move : List.of(List.of(vault, openBao), List.of(openBao, vault))) {
+        LocalCluster from = move.getFirst();
+        LocalCluster to = move.getLast();
+        JsonObject note = Json.of("text", from.vaultAddress());
+        from.admin().post("notes/a", note);
+        String snapshot =
+            from.admin().snapshot(Files.createTempFile(folder, "moved", ".snap")).toString();
+
+        Result moved =
+            run(
+                to,
+                Stream.concat(keys(from).stream(), keys(to).stream()).toList(),
+                "restore",
+                snapshot,
+                "--move",
+                "--no-backup");
+
+        assertThat(moved.exitCode()).as(moved.out() + moved.err()).isZero();
+        assertThat(moved.out()).contains("the plugin notes v1.0.0").doesNotContain("To do");
+        assertThat(to.admin().get("notes/a").data()).isEqualTo(note);
+      }
+
+      String snapshot = vault.admin().snapshot(folder.resolve("before.snap")).toString();
+      JsonObject note = vault.admin().get("notes/a").data();
+      vault.admin().post("notes/a", Json.of("text", "wrong"));
+      Result recovered =
+          run(vault, keys(vault), "recover", "notes/a", "--overwrite", "--snapshot", snapshot);
+      assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+      assertThat(vault.admin().get("notes/a").data()).isEqualTo(note);
     }
   }
 

@@ -12,7 +12,7 @@ import vaultsnapshot.support.servers.BaoApi;
 
 /**
  * The plugin {@code acme}. Servers register it, but it ends at once, as a file for another
- * processor would. No registry that the tests use has a built plugin, and building one needs Go.
+ * processor would.
  */
 public final class IdlePlugin {
   private static final String FILE = "acme-plugin";

@@ -1,5 +1,7 @@
 package vaultsnapshot.support.servers;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,6 +40,14 @@ public final class InstalledTools {
     return installed("zsh", "bin/zsh");
   }
 
+  /** Returns the secrets engine of {@code src/test/go/plugin}, and skips the test without it. */
+  public static Path plugin() {
+    assumeTrue(
+        Files.isExecutable(pathOf("plugin", "plugin")),
+        "Needs the plugin. Build it with: tools/install plugin");
+    return pathOf("plugin", "plugin");
+  }
+
   /** Returns the Python interpreter that has LocalStack. */
   public static Path localstackPython() {
     return installed("localstack", "bin/python");
@@ -62,10 +72,12 @@ public final class InstalledTools {
     }
   }
 
+  private static Path pathOf(String tool, String file) {
+    return Path.of(System.getProperty("user.home"), ".cache/vault-snapshot-lambda", tool, file);
+  }
+
   private static Path installed(String tool, String file) {
-    Path path =
-        Path.of(System.getProperty("user.home"), ".cache/vault-snapshot-lambda", tool)
-            .resolve(file);
+    Path path = pathOf(tool, file);
     if (!Files.isExecutable(path)) {
       throw new TestServerException(
           path + " doesn't exist. Install it with this command: tools/install " + tool);
