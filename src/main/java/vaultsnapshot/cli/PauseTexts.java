@@ -32,6 +32,13 @@ final class PauseTexts {
           .forEach(lost ->
               lines.add(
                   Printable.line("  %s (%s)".formatted(lost.fullPath(), lost.mount().type()))));
+      plan.merge()
+          .replaced()
+          .forEach(empty ->
+              lines.add(
+                  Printable.line(
+                      "This replaces the present %s (%s), and its settings."
+                          .formatted(empty.fullPath(), empty.mount().type()))));
       lines.add(
           "Use the last snapshot before they were disabled. Users, SecretIDs and certificates that were deleted or revoked after it work again. Leases, tokens and rate limits that Vault deleted with them don't come back.");
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
@@ -204,7 +205,8 @@ final class CertificateAuthorities implements ApiItems {
     }
     if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
       return Difference.ofSettings(
-          List.of("another CA is the default now, and issues the certificates"));
+              List.of("another CA is the default now, and issues the certificates"))
+          .seeing(text(present, "default"));
     }
     return Difference.ofSettings(defaultConfig(issuer), present);
   }
@@ -264,7 +266,10 @@ final class CertificateAuthorities implements ApiItems {
               .formatted(api.arguments(live.path() + "issuer/" + issuer.name().get())));
     }
     JsonObject present = liveIssuers.get(issuer.certificate());
-    if (present == null || (key.isPresent() && text(present, "key_id").isEmpty())) {
+    if (present == null) {
+      return Difference.MISSING.losing(lostId(issuer));
+    }
+    if (key.isPresent() && text(present, "key_id").isEmpty()) {
       return Difference.MISSING;
     }
     boolean isRevoked = Json.flag(present, "revoked").orElse(false);
@@ -280,7 +285,7 @@ final class CertificateAuthorities implements ApiItems {
     if (!isRevoked && issuer.revoked().orElse(false)) {
       changes.add("revoke it");
     }
-    return Difference.ofSettings(changes).losing(settings.lost());
+    return Difference.ofSettings(changes).seeing(settings.present()).losing(settings.lost());
   }
 
   /** Returns nothing if a CA of the chain is missing. */
@@ -309,7 +314,9 @@ final class CertificateAuthorities implements ApiItems {
       api.write(live.path() + "issuer/" + id + "/revoke", Json.of());
       readLiveIssuer(id);
     }
-    if (hasNoDefault && text(issuersConfig(), "default").equals(issuer.id())) {
+    if (hasNoDefault
+        && text(issuersConfig(), "default").equals(issuer.id())
+        && !hasForeignDefault()) {
       makeDefault(issuer);
     }
     nameKey(text(written, "key_id"), key.flatMap(CertificateAuthorities::name));
@@ -317,6 +324,25 @@ final class CertificateAuthorities implements ApiItems {
       throw new ExplainedException(
           "It is back without its manual_chain, because a CA in that chain is missing. Recover that CA, and then this one again with --overwrite.");
     }
+  }
+
+  /** Vault makes the first imported CA the default. Any other was created since the plan. */
+  private boolean hasForeignDefault() throws IOException, InterruptedException {
+    String present = text(liveConfig(), "default");
+    return !present.isEmpty()
+        && issuers.keySet().stream().map(this::liveId).noneMatch(Optional.of(present)::equals);
+  }
+
+  /** A recovered CA has a new ID, so the live roles that name its old one can't issue. */
+  private List<String> lostId(StoredIssuer issuer) {
+    String roles =
+        entries("role/").entrySet().stream()
+            .filter(role -> text(role.getValue(), "issuer").equals(issuer.id()))
+            .map(role -> "roles/" + role.getKey())
+            .collect(Collectors.joining(" "));
+    return roles.isEmpty() || !live.exists()
+        ? List.of()
+        : List.of("its old ID, so also recover the roles that name it: " + roles);
   }
 
   private void importKey(JsonObject key) throws IOException, InterruptedException {

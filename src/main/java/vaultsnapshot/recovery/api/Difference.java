@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.api;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.contents.rewrite.StoredFields;
 
@@ -30,10 +31,26 @@ public record Difference(State state, int present, List<String> remarks, List<St
         state, present, remarks, Stream.concat(lost.stream(), fields.stream()).distinct().toList());
   }
 
+  /** Ties it to what Vault has now. A later edit of the same fields would give the same remarks. */
+  Difference seeing(Object live) {
+    return state == State.SAME
+        ? this
+        : new Difference(state, Objects.hash(present, live), remarks, lost);
+  }
+
   /** Compares settings in the form of the API. */
   static Difference ofSettings(JsonObject wanted, JsonObject live) {
     return ofSettings(EngineSettings.changes(wanted, live))
+        .seeing(valuesOf(wanted, live))
         .losing(StoredFields.otherThan(live.keySet(), wanted));
+  }
+
+  /** Returns the live values that writing would replace. The server changes others by itself. */
+  static List<String> valuesOf(JsonObject wanted, JsonObject live) {
+    return wanted.keySet().stream()
+        .filter(name -> !wanted.get(name).equals(live.get(name)))
+        .map(name -> String.valueOf(live.get(name)))
+        .toList();
   }
 
   public enum State {

@@ -97,6 +97,7 @@ public record EngineSettings(DataApi api, Mount engine, Map<String, JsonObject> 
   private Difference compare(String target) throws IOException, InterruptedException {
     List<Difference> all = changesAt(target).stream().map(Change::difference).toList();
     return Difference.ofSettings(all.stream().flatMap(each -> each.remarks().stream()).toList())
+        .seeing(all.stream().map(Difference::present).toList())
         .losing(all.stream().flatMap(each -> each.lost().stream()).toList());
   }
 

@@ -179,7 +179,7 @@ final class Identities implements ApiItems {
       }
       return new Difference(
           taken.state() == Difference.State.LOSES_VALUE ? taken.state() : Difference.State.MISSING,
-          0,
+          relatives(identity).hashCode(),
           remarks,
           mfa);
     }
@@ -210,7 +210,25 @@ final class Identities implements ApiItems {
     }
     return changes.isEmpty()
         ? Difference.SAME.losing(mfa)
-        : new Difference(Difference.State.LOSES_VALUE, 0, changes, mfa);
+        : new Difference(Difference.State.LOSES_VALUE, relatives(identity).hashCode(), changes, mfa)
+            .seeing(Difference.valuesOf(settings, live));
+  }
+
+  /**
+   * Returns the live IDs of its groups and members. They are also found by their names, which
+   * others can get after the plan. The selected ones get new IDs in this run.
+   */
+  private List<String> relatives(Identity identity) throws IOException, InterruptedException {
+    return liveIds(
+        Stream.of(
+                known(identity.members()),
+                known(identity.parents()),
+                all.values().stream()
+                    .filter(other ->
+                        other.members().contains(identity.id())
+                            || other.parents().contains(identity.id())))
+            .flatMap(each -> each)
+            .filter(isSelected.negate()));
   }
 
   /**

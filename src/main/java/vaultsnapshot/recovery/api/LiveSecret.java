@@ -67,6 +67,7 @@ final class LiveSecret {
             ? versions.destroyedBefore(versionOf(wanted).get())
             : List.of();
     return compareValue(wanted, named, advises)
+        .seeing(Difference.valuesOf(settings(wanted), metadata.orElse(NEW_METADATA)))
         .losing(StoredFields.otherThan(shown, wanted.settings()))
         .losing(
             destroyed.isEmpty()
@@ -122,7 +123,7 @@ final class LiveSecret {
     changes.add(
         "to undo this later, run: vault kv rollback -version=%d %s"
             .formatted(versions.current(), quotedPath()));
-    return new Difference(State.DIFFERENT, 0, changes);
+    return new Difference(State.DIFFERENT, value.get().hashCode(), changes);
   }
 
   /** Returns when Vault will delete the present version, if the snapshot's version had no end. */

@@ -70,6 +70,8 @@ record ApiPlanner(
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
       planner.addEngine(new MissingEngine(api, engine, live.path(), prefix + live.path()));
+    } else if (engine.hasUserData()) {
+      planner.useEngine(new PlannedEngine(api, live, prefix + live.path()));
     }
     boolean isReplaced =
         live.path().equals(engine.path()) && !live.uuid().equals(Optional.of(engine.uuid()));

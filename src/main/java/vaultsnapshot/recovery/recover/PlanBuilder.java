@@ -42,6 +42,7 @@ final class PlanBuilder {
   private final AtomicInteger same = new AtomicInteger();
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new LinkedHashMap<>();
+  private final Map<String, PlannedEngine> engines = new LinkedHashMap<>();
   private final Map<String, String> losses = new LinkedHashMap<>();
   private final Set<LostMount> wholeMounts = new LinkedHashSet<>();
   private final Map<String, MergedItem> merged = new TreeMap<>();
@@ -60,6 +61,11 @@ final class PlanBuilder {
   /** Enables an engine again before anything is written. */
   void addEngine(MissingEngine engine) {
     missingEngines.put(engine.shownPath(), engine);
+  }
+
+  /** Notes an engine that must still be the same when the writing begins. */
+  void useEngine(PlannedEngine engine) {
+    engines.putIfAbsent(engine.shownPath(), engine);
   }
 
   /** Notes what the API can't bring back of an engine that was disabled. */
@@ -213,6 +219,7 @@ final class PlanBuilder {
         Collections.unmodifiableMap(decisions),
         same.get(),
         List.copyOf(missingEngines.values()),
+        List.copyOf(engines.values()),
         Collections.unmodifiableMap(losses),
         List.copyOf(wholeMounts),
         List.copyOf(merged.values()),

@@ -214,6 +214,13 @@ final class RecordPlanner {
           path, "Another role has its role ID now. Give that one another role ID first.");
     } else {
       Difference difference = comparison.difference();
+      if (difference.state() != Difference.State.SAME
+          && !live.get().path().equals(engine.mount().path())) {
+        difference =
+            difference.losing(
+                List.of(
+                    "its old path, because its engine is at %s now".formatted(live.get().path())));
+      }
       String name = item.source().name();
       Optional<String> login =
           engine.mount().type().equals("approle") && name.startsWith("role/")

@@ -44,10 +44,14 @@ public final class Recovery {
    * Writes the items. A failure doesn't stop the others.
    *
    * @param progress receives the number of recovered items
-   * @throws IOException if an engine couldn't be enabled again. Then nothing was written
+   * @throws IOException if an engine has changed, or couldn't be enabled again. Then nothing was
+   *     written
    */
   public RecoveryResult run(IntConsumer progress) throws IOException {
     try {
+      for (PlannedEngine engine : plan.engines()) {
+        engine.requireUnchanged();
+      }
       for (MissingEngine engine : plan.missingEngines()) {
         engine.enable();
       }

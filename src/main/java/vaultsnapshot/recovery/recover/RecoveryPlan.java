@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.pause.PresentCluster;
  * @param decisions what happens to each item, by its path in the live cluster
  * @param same the number of items that Vault already has
  * @param missingEngines the engines that are enabled again first
+ * @param engines the other engines that get items through the API
  * @param losses what the API can't bring back, by the path of an engine that was disabled
  * @param wholeMounts the engines and login methods that need a {@link PausePlan}
  * @param merged the single items that need one too
@@ -34,6 +35,7 @@ public record RecoveryPlan(
     Map<String, Decision> decisions,
     int same,
     List<MissingEngine> missingEngines,
+    List<PlannedEngine> engines,
     Map<String, String> losses,
     List<LostMount> wholeMounts,
     List<MergedItem> merged,

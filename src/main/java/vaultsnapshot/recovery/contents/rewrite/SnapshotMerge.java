@@ -6,12 +6,11 @@ import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -52,6 +51,10 @@ public final class SnapshotMerge {
   /** By their keys. */
   private final Map<String, RecordChange> records = new HashMap<>();
 
+  /** The empty and half removed mounts that the lost ones replace. */
+  private final List<LostMount> replaced = new ArrayList<>();
+
+  private final Map<String, String> enginePaths;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
   private final String hashOfMounts;
@@ -79,8 +82,10 @@ public final class SnapshotMerge {
             "The namespace '%s' was deleted and created again since the snapshot, so its engines can't come back."
                 .formatted(namespace.getKey()));
       }
-      MountConflicts.findRemains(beforePause, namespace.getKey(), namespace.getValue());
+      MountConflicts.findRemains(beforePause, namespace.getKey(), namespace.getValue())
+          .forEach(mount -> replaced.add(new LostMount(namespace.getKey(), mount)));
     }
+    enginePaths = enginePaths(beforePause);
     copy(beforePause, QUOTAS, quotas);
     copy(beforePause, LIMITS, limits);
     hashOfMounts = hash(older.archive(), inFolders(folders));
@@ -107,6 +112,27 @@ public final class SnapshotMerge {
     }
   }
 
+  /** Returns the empty and half removed mounts that the lost ones replace. */
+  public List<LostMount> replaced() {
+    return List.copyOf(replaced);
+  }
+
+  /** Returns the paths of the mounts in use, by their UUIDs. */
+  private static Map<String, String> enginePaths(OpenSnapshot snapshot) throws IOException {
+    Map<String, String> paths = new HashMap<>();
+    for (String namespace : snapshot.readableNamespaces()) {
+      snapshot.namespace(namespace).mounts().stream()
+          .filter(mount -> !mount.isHalfRemoved())
+          .forEach(mount -> paths.put(mount.uuid(), new LostMount(namespace, mount).fullPath()));
+    }
+    return paths;
+  }
+
+  private static ExplainedException changedSincePlan(String path) {
+    return new ExplainedException(
+        "%s has changed since you started. Run the command again.".formatted(Printable.line(path)));
+  }
+
   /** Writes the present data without the pause. */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
     ChangedEntries changes = new ChangedEntries(paused);
@@ -123,21 +149,17 @@ public final class SnapshotMerge {
       throws IOException {
     // A password that was rotated since the plan must not be replaced by the one before.
     Optional<RecordChange> changed = findOther(paused, RecordChange::appliesTo);
-    Set<String> engines = new HashSet<>();
-    for (String namespace : paused.readableNamespaces()) {
-      paused.namespace(namespace).mounts().stream()
-          .filter(mount -> !mount.isHalfRemoved())
-          .forEach(mount -> engines.add(mount.uuid()));
-    }
+    Map<String, String> engines = enginePaths(paused);
     changed =
         changed.or(() ->
             records.values().stream()
-                .filter(record -> !engines.contains(record.engineId()))
+                .filter(record ->
+                    !engines.containsKey(record.engineId())
+                        || !Objects.equals(
+                            engines.get(record.engineId()), enginePaths.get(record.engineId())))
                 .findFirst());
     if (changed.isPresent()) {
-      throw new ExplainedException(
-          "%s has changed since you started. Run the command again."
-              .formatted(Printable.line(changed.get().item())));
+      throw changedSincePlan(changed.get().item());
     }
     ChangedEntries changes = new ChangedEntries(paused);
     Map<String, List<Mount>> expected = new HashMap<>();
@@ -145,6 +167,12 @@ public final class SnapshotMerge {
     for (Map.Entry<String, List<Mount>> lost : mounts.entrySet()) {
       Namespace namespace = paused.namespace(lost.getKey());
       List<Mount> remains = MountConflicts.findRemains(paused, lost.getKey(), lost.getValue());
+      for (Mount mount : remains) {
+        LostMount present = new LostMount(lost.getKey(), mount);
+        if (!replaced.contains(present)) {
+          throw changedSincePlan(present.fullPath());
+        }
+      }
       MountTables tables = new MountTables(paused, namespace.folder());
       List<Mount> all = tables.mounts();
       all.removeAll(remains);

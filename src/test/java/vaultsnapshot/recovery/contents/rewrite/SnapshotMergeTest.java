@@ -87,7 +87,7 @@ final class SnapshotMergeTest {
     JsonObject tainted = mount(older(present), "gone/").description().deepCopy();
     tainted.addProperty("tainted", true);
     OpenSnapshot halfRemoved = withMount(tainted);
-    byte[] merged = merged(halfRemoved);
+    byte[] merged = merged(halfRemoved, halfRemoved);
     assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
   }
 
@@ -96,7 +96,7 @@ final class SnapshotMergeTest {
     JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     OpenSnapshot withEmpty = withMount(enabledAgain);
-    byte[] merged = merged(withEmpty);
+    byte[] merged = merged(withEmpty, withEmpty);
     assertThat(paths(open(merged))).containsOnlyOnce("gone/");
     assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
   }
@@ -205,8 +205,12 @@ final class SnapshotMergeTest {
   }
 
   private byte[] merged(OpenSnapshot paused) throws IOException {
+    return merged(present, paused);
+  }
+
+  private static byte[] merged(OpenSnapshot planned, OpenSnapshot paused) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    merge(present, "gone/")
+    merge(planned, "gone/")
         .writeMerged(paused, out, () -> new ByteArrayInputStream(out.toByteArray()));
     return out.toByteArray();
   }
