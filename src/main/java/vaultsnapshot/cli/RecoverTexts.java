@@ -162,7 +162,7 @@ final class RecoverTexts {
                     .formatted(Printable.line(engine), lost)));
     if (!plan.uncompared().isEmpty()) {
       text.append(
-          "Not compared, because they need a pause. If 'diff' shows a change there, type its path:\n");
+          "Not compared, because recovering them would pause Vault's clients. If 'diff' shows a change there, type its path:\n");
       plan.uncompared()
           .forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
     }

@@ -219,7 +219,8 @@ final class RecordPlanner {
         difference =
             difference.losing(
                 List.of(
-                    "its old path, because its engine is at %s now".formatted(live.get().path())));
+                    "its old path (the item itself comes back, but its engine is at %s now)"
+                        .formatted(live.get().path())));
       }
       String name = item.source().name();
       Optional<String> login =

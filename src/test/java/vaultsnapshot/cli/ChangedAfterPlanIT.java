@@ -25,7 +25,7 @@ import vaultsnapshot.support.servers.Waiting;
 
 /** A colleague changes the cluster while the user reads the plan of {@code recover}. */
 @Tag("both-products")
-final class LateAnswerIT {
+final class ChangedAfterPlanIT {
   private static final JsonObject ROOT = json("{'common_name': 'CA', 'key_type': 'ec'}");
 
   @TempDir private static Path folder;
