@@ -39,8 +39,8 @@
           <exclude>META-INF/versions/*/module-info.class</exclude>
           <exclude>META-INF/MANIFEST.MF</exclude>
           <exclude>META-INF/maven/**</exclude>
-          <!-- The crypto provider's signature is valid only for its own jar. -->
-          <exclude>META-INF/PROVIDER.*</exclude>
+          <!-- A signature is valid only for the library's own jar. -->
+          <exclude>%regex[META-INF/[^/]+[.](SF|RSA|DSA|EC)]</exclude>
         </excludes>
       </unpackOptions>
     </dependencySet>
@@ -59,6 +59,7 @@
           <exclude>module-info.class</exclude>
           <exclude>META-INF/versions/*/module-info.class</exclude>
           <exclude>META-INF/MANIFEST.MF</exclude>
+          <exclude>%regex[META-INF/[^/]+[.](SF|RSA|DSA|EC)]</exclude>
         </excludes>
       </unpackOptions>
     </dependencySet>

@@ -28,10 +28,10 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.diff.Scope;
 import vaultsnapshot.recovery.diff.SnapshotDiff;
+import vaultsnapshot.recovery.seal.Seal;
 
 /** Shows what differs between snapshots, or between a snapshot and the running cluster. */
 @Command(

@@ -40,6 +40,9 @@ record KvCommand(CommandContext context) {
   /** Sorting needs the paths in memory, so a longer list is sorted in batches of this size. */
   private static final int BATCH_SIZE = 10_000;
 
+  /** A batch of whole secrets would outlive the young generation, and memory would grow. */
+  private record Row(String path, String text) {}
+
   private static final String ROW = "%-7s  %-30s  %s%n";
   private static final Gson JSON =
       new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
@@ -60,7 +63,7 @@ record KvCommand(CommandContext context) {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String folder = SecretPath.strip(path);
-      List<KvSecret> batch = new ArrayList<>();
+      List<Row> batch = new ArrayList<>();
       AtomicLong count = new AtomicLong();
       secrets(opened)
           .list(
@@ -69,7 +72,7 @@ record KvCommand(CommandContext context) {
                 if (count.getAndIncrement() == 0) {
                   context.out().printf(ROW, "VERSION", "CREATED", "PATH");
                 }
-                batch.add(secret);
+                batch.add(new Row(secret.path(), row(secret)));
                 if (batch.size() == BATCH_SIZE) {
                   print(batch);
                 }
@@ -93,11 +96,11 @@ record KvCommand(CommandContext context) {
     return snapshot.namespace(context.namespace()).kvSecrets();
   }
 
-  private void print(List<KvSecret> secrets) {
-    secrets.sort(Comparator.comparing(KvSecret::path));
+  private void print(List<Row> rows) {
+    rows.sort(Comparator.comparing(Row::path));
     // Writing each line separately would take most of the time.
-    context.out().print(secrets.stream().map(KvCommand::row).collect(Collectors.joining()));
-    secrets.clear();
+    context.out().print(rows.stream().map(Row::text).collect(Collectors.joining()));
+    rows.clear();
   }
 
   private static String row(KvSecret secret) {

@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
+import vaultsnapshot.recovery.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {

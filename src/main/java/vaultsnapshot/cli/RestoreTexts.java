@@ -13,7 +13,6 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.contents.Seal;
 import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
 import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Effect;
@@ -21,6 +20,7 @@ import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.seal.Seal;
 
 /** Texts that {@code restore} prints before it changes a cluster. */
 final class RestoreTexts {

@@ -12,9 +12,10 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.contents.StorageUsage;
+import vaultsnapshot.recovery.usage.StorageUsage;
 
 /** Shows what fills a cluster's storage. */
 @Command(
@@ -48,8 +49,9 @@ final class UsageCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument)) {
-      StorageUsage usage = read(file.read());
+    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument);
+        StagedFile scratch = StagedFile.createIn(context.temporaryFolder())) {
+      StorageUsage usage = read(file.read(), scratch);
       print("ENGINES AND LOGIN METHODS", usage.parts());
       print("LARGEST FOLDERS", usage.folders());
       print("LEASES", usage.leases());
@@ -57,12 +59,13 @@ final class UsageCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
-  private StorageUsage read(SealedSnapshot sealed) throws IOException, InterruptedException {
+  private StorageUsage read(SealedSnapshot sealed, StagedFile scratch)
+      throws IOException, InterruptedException {
     if (withoutKeys) {
-      return StorageUsage.of(sealed);
+      return StorageUsage.of(sealed, scratch);
     }
     try (OpenSnapshot snapshot = spareKey.unseal(context, sealed)) {
-      return StorageUsage.of(snapshot);
+      return StorageUsage.of(snapshot, scratch);
     }
   }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
+import vaultsnapshot.recovery.format.EntryReader;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.BaoAnswer;

@@ -12,14 +12,14 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.Seal;
-import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
-import vaultsnapshot.recovery.contents.SealServices;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.SpareKeyMaker;
 import vaultsnapshot.recovery.contents.SpareKeys;
-import vaultsnapshot.recovery.contents.UnavailableKeyException;
-import vaultsnapshot.recovery.contents.WrongKeyException;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.SealServices;
+import vaultsnapshot.recovery.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /**
  * Decrypts the snapshots of one command with the keys that unseal their clusters. It asks for keys
@@ -67,7 +67,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
     try {
       return unsealWithSeal(snapshot, keyName);
     } catch (UnavailableKeyException unavailable) {
-      if (!snapshot.seal().isKms()) {
+      if (!snapshot.seal().allowsSpareKey()) {
         throw unavailable;
       }
       Optional<OpenSnapshot> opened = insteadOfKms(snapshot, unavailable.getMessage());
@@ -200,7 +200,9 @@ public final class SnapshotUnsealer implements AutoCloseable {
       String failure =
           "The snapshot %s can't be checked for changes. %s"
               .formatted(Printable.line(older.location()), unavailable.getMessage());
-      return (older.seal().isKms() ? insteadOfKms(older, failure) : Optional.<OpenSnapshot>empty())
+      return (older.seal().allowsSpareKey()
+              ? insteadOfKms(older, failure)
+              : Optional.<OpenSnapshot>empty())
           .orElseThrow(() -> new UnavailableKeyException(failure, unavailable));
     }
     if (!opened.isAuthentic()) {

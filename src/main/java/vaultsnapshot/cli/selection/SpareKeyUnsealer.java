@@ -19,7 +19,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.SpareKeys;
-import vaultsnapshot.recovery.contents.WrongKeyException;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /** Finds a command's spare keys, and asks for the recovery keys. Closing it erases them. */
 final class SpareKeyUnsealer implements AutoCloseable {

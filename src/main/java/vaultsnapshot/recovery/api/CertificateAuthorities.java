@@ -19,9 +19,9 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.contents.StoredJson;
 import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
 import vaultsnapshot.recovery.contents.rewrite.StoredFields;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /** The CA certificates of a PKI engine, with their keys, and the engine's roles. */
 final class CertificateAuthorities implements ApiItems {

@@ -18,9 +18,9 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.contents.Content;
-import vaultsnapshot.recovery.contents.StoredJson;
 import vaultsnapshot.recovery.contents.rewrite.ProductOptions;
 import vaultsnapshot.recovery.contents.rewrite.StoredFields;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * Policies.

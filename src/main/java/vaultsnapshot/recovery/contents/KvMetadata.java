@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.format.ProtobufMessage;
 
 /** Reads the metadata of a KV v2 secret, which is Vault's protobuf message {@code KeyMetadata}. */
 public final class KvMetadata {

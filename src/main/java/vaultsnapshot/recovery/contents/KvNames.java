@@ -8,6 +8,9 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.format.AesGcm;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * Computes where KV v2 stores a secret's metadata, so that a single secret is found without

@@ -3,16 +3,18 @@ package vaultsnapshot.recovery.contents;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /** Reads the KV secrets of a namespace in a snapshot. */
 public record KvSecrets(Namespace namespace) {
@@ -23,18 +25,18 @@ public record KvSecrets(Namespace namespace) {
    * @param found receives each secret; they are unsorted, because KV v2 encrypts the names
    */
   public void list(String path, Consumer<KvSecret> found) throws IOException {
-    Map<String, KvMount> mounts = new HashMap<>();
-    for (Mount engine : namespace.mounts()) {
-      KvMount.of(engine, namespace).ifPresent(kv -> mounts.put(namespace.folderOf(engine), kv));
-    }
+    String folder = path.isEmpty() ? "" : path + "/";
+    List<KvMount> mounts =
+        namespace.mounts().stream()
+            .flatMap(engine -> KvMount.of(engine, namespace).stream())
+            .filter(mount -> mount.path().startsWith(folder) || folder.startsWith(mount.path()))
+            .sorted(Comparator.comparing(KvMount::namePrefix))
+            .toList();
     try (EntryReader reader = namespace.open()) {
-      while (reader.next(namespace.enginesFolder())) {
-        String key = reader.key();
-        int end = key.indexOf('/', namespace.enginesFolder().length()) + 1;
-        KvMount mount = mounts.get(key.substring(0, end));
-        if (mount != null && key.startsWith(mount.namePrefix())) {
+      for (KvMount mount : mounts) {
+        while (reader.next(mount.namePrefix())) {
           KvSecret secret = describe(mount, reader);
-          if (path.isEmpty() || (secret.path() + "/").startsWith(path + "/")) {
+          if ((secret.path() + "/").startsWith(folder)) {
             found.accept(secret);
           }
         }
@@ -125,7 +127,7 @@ public record KvSecrets(Namespace namespace) {
 
   private Content<KvSecret> unversioned(String path, EntryReader entry) {
     Content<byte[]> data = namespace.content(entry);
-    return () -> new KvSecret(path, Keyring.parse(path, data.read()));
+    return () -> new KvSecret(path, StoredJson.parse(path, data.read()));
   }
 
   /**

@@ -16,6 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * Reads the data of a KV v2 engine. Each version is in an entry of its own, whose key is a salted
@@ -142,7 +145,7 @@ public final class KvVersions {
     byte[] data = ProtobufMessage.read(path, content.read(), message -> message.bytes(1));
     return new KvSecret(
         path,
-        Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : Keyring.parse(path, data),
+        Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
         version.secret().describe(version.number()),
         version.secret().settings());
   }
@@ -160,7 +163,7 @@ public final class KvVersions {
     return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
-  static byte[] hash(MessageDigest sha256, String salt, String name, long version) {
+  public static byte[] hash(MessageDigest sha256, String salt, String name, long version) {
     return sha256.digest((salt + name + "|" + version).getBytes(StandardCharsets.UTF_8));
   }
 }

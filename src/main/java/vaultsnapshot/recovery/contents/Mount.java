@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * A secrets engine or login method of a snapshot.

@@ -10,6 +10,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.Keyring;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * The secrets engines of one namespace in a snapshot, and their decrypted entries.
@@ -120,11 +123,11 @@ public final class Namespace {
   }
 
   /** Opens the entries at their beginning. The caller closes the reader. */
-  EntryReader open() throws IOException {
+  public EntryReader open() throws IOException {
     return new EntryReader(snapshot.archive().open());
   }
 
-  byte[] decrypt(EntryReader entry) throws IOException {
+  public byte[] decrypt(EntryReader entry) throws IOException {
     return content(entry).read();
   }
 
@@ -133,11 +136,6 @@ public final class Namespace {
     String key = entry.key();
     byte[] value = entry.value();
     return () -> snapshot.keyring().decrypt(key, value);
-  }
-
-  /** Returns the folder of all engines' entries. */
-  String enginesFolder() {
-    return folder + "logical/";
   }
 
   /** Returns the folder of the namespace itself. It is empty for the root namespace. */
@@ -179,7 +177,7 @@ public final class Namespace {
       while (reader.next(prefix)) {
         String name = reader.key().substring(prefix.length());
         if (keys.matcher(name).matches()) {
-          entries.put(name, Keyring.parse(reader.key(), decrypt(reader)));
+          entries.put(name, StoredJson.parse(reader.key(), decrypt(reader)));
         }
       }
     }

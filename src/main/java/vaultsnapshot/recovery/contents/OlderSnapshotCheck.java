@@ -4,6 +4,12 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.format.Keyring;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.SealedChecksums;
+import vaultsnapshot.recovery.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /**
  * Checks the sealed checksums of a snapshot that is opened with its cluster's present keys.
@@ -65,7 +71,7 @@ record OlderSnapshotCheck(
       }
     } catch (UnavailableKeyException deletedOrDenied) {
       // After a restore into a new cluster, a spare key can show that the key was the cluster's.
-      if (neverMigrated && ofRootKey.isKms()) {
+      if (neverMigrated && ofRootKey.allowsSpareKey()) {
         throw deletedOrDenied;
       }
     }

@@ -12,6 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.Keyring;
+import vaultsnapshot.recovery.format.StoredJson;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.SealedMessage;
+import vaultsnapshot.recovery.seal.UnavailableKeyException;
 
 /**
  * A snapshot whose keys are decrypted.
@@ -140,7 +147,7 @@ public record OpenSnapshot(
 
   /** Decrypts an entry that contains JSON. */
   public JsonObject json(String key, byte[] value) throws IOException {
-    return Keyring.parse(key, keyring.decrypt(key, value));
+    return StoredJson.parse(key, keyring.decrypt(key, value));
   }
 
   /** Returns the decrypted JSON of one of {@link #entries}. */

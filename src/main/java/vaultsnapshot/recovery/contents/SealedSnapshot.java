@@ -19,6 +19,15 @@ import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.Keyring;
+import vaultsnapshot.recovery.format.StoredJson;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.SealedChecksums;
+import vaultsnapshot.recovery.seal.SealedMessage;
+import vaultsnapshot.recovery.seal.ShamirShares;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /** Decrypts a snapshot. Verify its archive first. */
 public final class SealedSnapshot {
@@ -102,7 +111,7 @@ public final class SealedSnapshot {
     InputStream open() throws IOException;
   }
 
-  Archive archive() {
+  public Archive archive() {
     return archive;
   }
 

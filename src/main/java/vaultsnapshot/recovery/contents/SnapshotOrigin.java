@@ -9,6 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealedMessage;
 
 /**
  * Collects what a snapshot shows of its cluster without any key. {@link

@@ -9,6 +9,8 @@ import java.util.Base64;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.recovery.format.AesGcm;
+import vaultsnapshot.recovery.seal.SealedMessage;
 
 /** Encrypts and decrypts the root key in a {@link SpareKey}. */
 final class SpareKeyCipher {

@@ -11,6 +11,12 @@ import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.format.StoredJson;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealedChecksums;
+import vaultsnapshot.recovery.seal.SealedMessage;
+import vaultsnapshot.recovery.seal.ShamirShares;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /** Makes a spare key from a snapshot that KMS has opened. Closing it erases the recovery key. */
 public final class SpareKeyMaker implements AutoCloseable {
@@ -46,7 +52,7 @@ public final class SpareKeyMaker implements AutoCloseable {
 
   /** Fails unless the cluster unseals with AWS KMS. */
   public static void requireKms(Seal seal) throws ExplainedException {
-    if (!seal.isKms()) {
+    if (!seal.allowsSpareKey()) {
       throw new ExplainedException(
           "Spare keys are only for clusters that unseal with AWS KMS, but the snapshot has the seal '%s'."
               .formatted(Printable.line(seal.type())));

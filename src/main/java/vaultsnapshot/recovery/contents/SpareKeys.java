@@ -11,6 +11,11 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.ShamirShares;
+import vaultsnapshot.recovery.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /**
  * Opens a snapshot with a spare key instead of KMS.
@@ -29,7 +34,8 @@ public final class SpareKeys {
     String ofChecksums = snapshot.sealOfChecksums().keyId();
     this.candidates =
         all.stream()
-            .filter(spare -> seal.isKms() && spare.isFor(seal.keyId()) && spare.isFor(ofChecksums))
+            .filter(spare ->
+                seal.allowsSpareKey() && spare.isFor(seal.keyId()) && spare.isFor(ofChecksums))
             .toList();
   }
 

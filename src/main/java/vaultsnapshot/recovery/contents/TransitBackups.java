@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * The keys of a transit engine, in the form that {@code transit/restore} accepts.
@@ -43,14 +45,14 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   private JsonObject backup(
       String name, Content<byte[]> policy, Optional<Content<byte[]>> archive, boolean forOpenBao)
       throws IOException {
-    JsonObject key = Keyring.parse(name, policy.read());
+    JsonObject key = StoredJson.parse(name, policy.read());
     if (forOpenBao != namespace.isOfOpenBao() && !convert(key, forOpenBao)) {
       throw new ExplainedException(
           "%s has no keys of this type.".formatted(forOpenBao ? "OpenBao" : "Vault"));
     }
     JsonObject backup = Json.of("policy", key);
     if (archive.isPresent()) {
-      backup.add("archived_keys", Keyring.parse(name, archive.get().read()));
+      backup.add("archived_keys", StoredJson.parse(name, archive.get().read()));
     }
     return backup;
   }

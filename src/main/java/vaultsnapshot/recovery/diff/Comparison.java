@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.Keyring;
+import vaultsnapshot.recovery.format.Keyring;
 import vaultsnapshot.recovery.items.ItemTable;
 import vaultsnapshot.recovery.items.RecordName;
 import vaultsnapshot.recovery.items.RecordType.Form;

@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorInputStream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.ProtobufMessage;
-import vaultsnapshot.recovery.contents.StoredJson;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * An entity, a group, or an alias that is stored apart from its entity. The numbers of the fields

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.KvMetadata;
 import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.ProtobufMessage;
+import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /** Reads what a decrypted record contains of its items. */
 public final class RecordReader {
@@ -161,7 +161,7 @@ public final class RecordReader {
   }
 
   private JsonObject json() throws IOException {
-    return Keyring.parse(source.key(), content);
+    return StoredJson.parse(source.key(), content);
   }
 
   private JsonObject hash() {

@@ -17,8 +17,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.format.EntryReader;
 import vaultsnapshot.recovery.items.RecordType.Form;
 
 /** The records of one item in a snapshot. They contain secrets. */

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.api.Difference;
 import vaultsnapshot.recovery.api.Difference.State;
-import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.rewrite.RecordChange;
 import vaultsnapshot.recovery.diff.FieldChange;
+import vaultsnapshot.recovery.format.StoredJson;
 import vaultsnapshot.recovery.items.ItemPart;
 import vaultsnapshot.recovery.items.RecordType;
 import vaultsnapshot.recovery.items.StoredItem;
@@ -98,7 +98,7 @@ final class RecordComparison {
   /** Returns the item's fields afterwards. */
   JsonObject fields() throws IOException {
     String key = old.orElseThrow().source().key();
-    return Keyring.parse(key, wanted.getOrDefault(key, new byte[0]));
+    return StoredJson.parse(key, wanted.getOrDefault(key, new byte[0]));
   }
 
   private Difference compare(
@@ -170,8 +170,8 @@ final class RecordComparison {
   private static byte[] withPresent(RecordType type, StoredItem then, StoredItem present)
       throws IOException {
     String key = then.source().key();
-    JsonObject json = Keyring.parse(key, Objects.requireNonNull(then.records().get(key)));
-    JsonObject live = Keyring.parse(key, Objects.requireNonNull(present.records().get(key)));
+    JsonObject json = StoredJson.parse(key, Objects.requireNonNull(then.records().get(key)));
+    JsonObject live = StoredJson.parse(key, Objects.requireNonNull(present.records().get(key)));
     for (String field :
         Stream.concat(type.credentials().stream(), type.ignored().stream()).toList()) {
       int dot = field.indexOf('.');
@@ -197,8 +197,8 @@ final class RecordComparison {
   /** Returns whether credentials differ that the server replaces by itself, and diff leaves out. */
   private static boolean rotatedByServer(StoredItem then, StoredItem present) throws IOException {
     String key = then.source().key();
-    JsonObject old = Keyring.parse(key, Objects.requireNonNull(then.records().get(key)));
-    JsonObject live = Keyring.parse(key, Objects.requireNonNull(present.records().get(key)));
+    JsonObject old = StoredJson.parse(key, Objects.requireNonNull(then.records().get(key)));
+    JsonObject live = StoredJson.parse(key, Objects.requireNonNull(present.records().get(key)));
     RecordType type = then.source().type();
     return type.credentials().stream()
         .filter(type.ignored()::contains)

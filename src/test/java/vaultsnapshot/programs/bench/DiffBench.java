@@ -13,7 +13,6 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.WorkFolder;
 
@@ -38,12 +37,7 @@ public final class DiffBench {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     try (WorkFolder folder = WorkFolder.temporary("bench")) {
       takeSnapshots(folder, Integer.parseInt(arguments[0]));
-      String command =
-          "cd '%s' && '%s/bin/java' -XX:+UseSerialGC -Xmn64m -jar '%s' "
-              .formatted(
-                  folder.resolve(""),
-                  System.getProperty("java.home"),
-                  InstalledTools.commandLineJar().toAbsolutePath());
+      String command = "cd '%s' && %s ".formatted(folder.resolve(""), CommandJvm.command());
       List<Cost> verify = new ArrayList<>();
       List<Cost> diff = new ArrayList<>();
       for (int i = 0; i < RUNS; i++) {

@@ -12,16 +12,11 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
 import vaultsnapshot.support.fakes.KvSnapshot;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /** Compares the commands that decrypt a snapshot with {@code verify}. */
 final class ReadBench {
   private static final int ENTRIES_PER_MEGABYTE = 1_000;
-
-  /** The options of the archives for Linux. */
-  private static final String JAVA_OPTIONS =
-      "-XX:+UseSerialGC -Xmn64m -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED";
 
   private ReadBench() {}
 
@@ -39,6 +34,9 @@ final class ReadBench {
           List.of(
               new Candidate("`verify`", () -> run("verify", snapshot, "good")),
               new Candidate("`kv get`", () -> run(get, snapshot, KvSnapshot.VALUE)),
+              new Candidate(
+                  "`kv list`",
+                  () -> run("kv list --snapshot", snapshot, KvSnapshot.path(entries / 2 - 1))),
               new Candidate("`usage`", () -> run("usage", snapshot, "secret/team-"))));
     }
   }
@@ -64,11 +62,9 @@ final class ReadBench {
     Path output = snapshot.resolveSibling("output");
     Cost cost =
         Cost.ofCommand(
-            "'%s/bin/java' %s -jar '%s' %s '%s' < '%s' > '%s' 2>&1 || { cat '%7$s' >&2; false; }"
+            "%s %s '%s' < '%s' > '%s' 2>&1 || { cat '%5$s' >&2; false; }"
                 .formatted(
-                    System.getProperty("java.home"),
-                    JAVA_OPTIONS,
-                    InstalledTools.commandLineJar(),
+                    CommandJvm.command(),
                     arguments,
                     snapshot,
                     snapshot.resolveSibling("keys"),

@@ -74,12 +74,8 @@ public final class RecoverBench {
       Path input = Files.write(folder.resolve("answers"), answers);
       Cost recovery =
           Cost.ofCommand(
-              "'%s/bin/java' -XX:+UseSerialGC -Xmn64m -jar '%s' recover secret/ --to new/ --snapshot '%s' < '%s' >&2"
-                  .formatted(
-                      System.getProperty("java.home"),
-                      InstalledTools.commandLineJar(),
-                      snapshot,
-                      input),
+              "%s recover secret/ --to new/ --snapshot '%s' < '%s' >&2"
+                  .formatted(CommandJvm.command(), snapshot, input),
               environment);
       System.out.printf(
           "The snapshot has %d MB. The command took %.1f s and %.0f MiB of memory.%n",

@@ -20,6 +20,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** Changes snapshots as an attacker would, with correct checksums. */

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.format.ProtobufMessage;
 
 final class KvMetadataTest {
   private static final Instant TAKEN_AT = Instant.parse("2026-12-23T05:00:00Z");

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 
 /** Compares the secrets in snapshots with recorded responses of the server's API. */
 final class KvSecretsTest {

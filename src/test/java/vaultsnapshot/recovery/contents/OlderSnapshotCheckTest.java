@@ -20,6 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+import vaultsnapshot.recovery.format.AesGcm;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.Keyring;
+import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.UnavailableKeyException;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** Opens snapshots with the keys that their cluster has later. */

@@ -15,6 +15,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.ShamirShares;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 /** Snapshots of former test clusters, with their unseal keys. */
@@ -56,7 +59,7 @@ public final class OpenableSnapshots {
     return new SealedSnapshot(() -> new ByteArrayInputStream(archive));
   }
 
-  static byte[] combine(String... shares) throws IOException {
+  public static byte[] combine(String... shares) throws IOException {
     List<byte[]> parsed = new ArrayList<>();
     for (String share : shares) {
       parsed.add(ShamirShares.parse(share.getBytes(StandardCharsets.US_ASCII)));

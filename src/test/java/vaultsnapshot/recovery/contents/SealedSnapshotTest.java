@@ -15,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 /** Reads snapshots of old clusters, and refuses those of Vault Enterprise. */
 final class SealedSnapshotTest {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.recovery.seal.Seal;
 
 final class SnapshotOriginTest {
   @ParameterizedTest

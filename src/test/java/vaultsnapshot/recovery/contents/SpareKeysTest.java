@@ -16,6 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.seal.ShamirShares;
+import vaultsnapshot.recovery.seal.WrongKeyException;
 
 final class SpareKeysTest {
   /** Users have such files. Never record this one again: add another for a new format. */

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 
 /** An entry in an unknown form gets an error that names it, and has nothing of its content. */
 final class StoredFormsTest {

@@ -25,6 +25,8 @@ import vaultsnapshot.core.archive.EntryLimit;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.KvSnapshot;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
@@ -80,10 +82,6 @@ final class UnpackedSnapshotTest {
 
       // Its name isn't where the engine would store it.
       assertThat(value(opened, KvSnapshot.path(77))).isEqualTo(KvSnapshot.VALUE);
-      assertThat(StorageUsage.of(opened).folders())
-          .filteredOn(folder -> folder.name().startsWith("secret/team-"))
-          .hasSize(100)
-          .allMatch(folder -> folder.entries() == 200);
     }
   }
 

@@ -16,11 +16,11 @@ import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorOutp
 import org.apache.commons.compress.compressors.snappy.SnappyCompressorOutputStream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
-import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.contents.ProtobufMessage;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.Keyring;
+import vaultsnapshot.recovery.format.ProtobufMessage;
 import vaultsnapshot.recovery.items.RecordType.Form;
 
 final class RecordReaderTest {

@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import vaultsnapshot.core.archive.ArchiveWriter;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.KvMount;
 import vaultsnapshot.recovery.contents.KvNames;
 import vaultsnapshot.recovery.contents.KvVersions;
 import vaultsnapshot.recovery.contents.Namespace;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.contents.ProtobufMessage;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.ProtobufMessage;
 
 /**
  * The recorded {@code snapshot.snap} with any number of further KV v2 secrets, each in two entries.

@@ -42,7 +42,7 @@ import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.contents.Seal;
+import vaultsnapshot.recovery.seal.Seal;
 
 /**
  * Answers what a restore and a pause ask, in a time that only passes while they wait. It is for the

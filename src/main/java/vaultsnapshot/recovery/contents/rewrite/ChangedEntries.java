@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.format.EntryReader;
 
 /** The entries of a snapshot with some changes. All others stay encrypted as they are. */
 final class ChangedEntries implements RewrittenArchive.Entries {

@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.MountTables;
 import vaultsnapshot.recovery.contents.Namespace;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.ServerVersion;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.format.EntryReader;
 
 /**
  * Decides which data of a snapshot another cluster gets: everything that it can hold and that is

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.Namespace;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.format.EntryReader;
 
 /** Finds the rate limits and leases of the engines and namespaces that a cluster doesn't get. */
 final class Dependents {

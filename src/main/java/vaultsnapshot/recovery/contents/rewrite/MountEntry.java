@@ -3,8 +3,8 @@ package vaultsnapshot.recovery.contents.rewrite;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import vaultsnapshot.recovery.contents.Content;
-import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * An entry of a secrets engine or login method, or of {@code sys/}.
@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.contents.Mount;
 record MountEntry(
     Mount mount, String mountPath, String folder, String name, Content<byte[]> content) {
   JsonObject json() throws IOException {
-    return Keyring.parse(key(), content.read());
+    return StoredJson.parse(key(), content.read());
   }
 
   String key() {

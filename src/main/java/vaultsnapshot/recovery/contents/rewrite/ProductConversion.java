@@ -14,10 +14,10 @@ import vaultsnapshot.recovery.contents.KvMetadata;
 import vaultsnapshot.recovery.contents.KvMount;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.ProtobufMessage;
 import vaultsnapshot.recovery.contents.ServerVersion;
-import vaultsnapshot.recovery.contents.StoredJson;
 import vaultsnapshot.recovery.contents.TransitBackups;
+import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */
 final class ProductConversion {

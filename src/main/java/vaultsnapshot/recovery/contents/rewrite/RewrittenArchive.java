@@ -10,9 +10,9 @@ import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.archive.ArchiveWriter;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.ProtobufMessage;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.ProtobufMessage;
 
 /**
  * An archive with other entries than the snapshot that it is made from. It needs no disk space,

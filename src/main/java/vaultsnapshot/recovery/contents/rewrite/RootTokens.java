@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.StoredJson;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.StoredJson;
 
 /**
  * Adds the root tokens of a cluster to the data of another one. Each cluster stores its tokens

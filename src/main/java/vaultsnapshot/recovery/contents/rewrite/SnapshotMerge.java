@@ -19,13 +19,13 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.MountTables;
 import vaultsnapshot.recovery.contents.Namespace;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
 import vaultsnapshot.recovery.contents.ServerVersion;
+import vaultsnapshot.recovery.format.EntryReader;
 
 /**
  * Adds lost engines, login methods and records from an older snapshot to a fresh snapshot of the

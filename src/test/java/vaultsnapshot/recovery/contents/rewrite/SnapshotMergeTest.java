@@ -22,11 +22,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.contents.EntryReader;
 import vaultsnapshot.recovery.contents.Mount;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 
 /** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */
 final class SnapshotMergeTest {

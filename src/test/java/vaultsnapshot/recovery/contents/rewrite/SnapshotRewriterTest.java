@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.contents.ChangedSnapshotTest;
-import vaultsnapshot.recovery.contents.EntryReader;
-import vaultsnapshot.recovery.contents.Keyring;
 import vaultsnapshot.recovery.contents.MountTables;
 import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.contents.SealKeyUnwrapper;
 import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.format.EntryReader;
+import vaultsnapshot.recovery.format.StoredJson;
+import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 
 final class SnapshotRewriterTest {
   @Test
@@ -30,7 +30,8 @@ final class SnapshotRewriterTest {
     assertThat(rewritten.entries()).containsKey("core/mounts").doesNotContainKey("core/root-key");
     assertThat(rewritten.entries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
     assertThat(mounts(rewritten)).containsExactlyInAnyOrderElementsOf(mounts(original));
-    JsonObject table = Keyring.parse("core/mounts", rewritten.content("core/mounts").orElseThrow());
+    JsonObject table =
+        StoredJson.parse("core/mounts", rewritten.content("core/mounts").orElseThrow());
     assertThat(table.getAsJsonArray("entries"))
         .allSatisfy(mount ->
             assertThat(mount.getAsJsonObject().get("namespace_id").getAsString())
@@ -59,7 +60,8 @@ final class SnapshotRewriterTest {
         String key = reader.key();
         fields.put(key, new TreeSet<>());
         if (key.matches(MountTables.ENTRIES)) {
-          collectFields(Keyring.parse(key, snapshot.content(key).orElseThrow()), fields.get(key));
+          collectFields(
+              StoredJson.parse(key, snapshot.content(key).orElseThrow()), fields.get(key));
         }
       }
     }

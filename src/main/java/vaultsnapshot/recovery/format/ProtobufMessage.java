@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.format;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
@@ -130,7 +130,7 @@ public final class ProtobufMessage {
   /**
    * Returns a copy of a message in which these fields have other bytes. Others stay as they are.
    */
-  static byte[] replace(byte[] message, Map<Integer, byte[]> fields) {
+  public static byte[] replace(byte[] message, Map<Integer, byte[]> fields) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
     for (Field field : parse(message).fields) {
       byte[] replacement = fields.get(field.tag() >>> 3);

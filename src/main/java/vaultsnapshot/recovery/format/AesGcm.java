@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.format;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -11,8 +11,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Decrypts AES-256-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16 bytes). */
-final class AesGcm {
-  static final int NONCE_BYTES = 12;
+public final class AesGcm {
+  public static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Set<Integer> KEY_BYTES = Set.of(16, 24, 32);
@@ -26,7 +26,8 @@ final class AesGcm {
    * Decrypts {@code message} from {@code start} to its end. Returns nothing if the key, the message
    * or the additional data is wrong.
    */
-  static Optional<byte[]> decrypt(byte[] key, byte[] message, int start, byte[] additionalData) {
+  public static Optional<byte[]> decrypt(
+      byte[] key, byte[] message, int start, byte[] additionalData) {
     int ciphertext = start + NONCE_BYTES;
     if (message.length < ciphertext + TAG_BYTES || !KEY_BYTES.contains(key.length)) {
       return Optional.empty();
@@ -43,14 +44,14 @@ final class AesGcm {
   }
 
   /** Encrypts with a new nonce, and returns the result in the same format. */
-  static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
+  public static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
     return encrypt(key, nonce, content, additionalData);
   }
 
   /** Never use a key and a nonce for two different contents. */
-  static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
+  public static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
     try {
       Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, nonce, additionalData);
       byte[] message = Arrays.copyOf(nonce, NONCE_BYTES + content.length + TAG_BYTES);

@@ -1,10 +1,17 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.usage;
 
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.contents.KvMount;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.contents.OpenSnapshot;
+import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.format.EntryReader;
 
 /** Counts what fills a snapshot, and so the cluster's storage. */
 public final class StorageUsage {
@@ -44,14 +51,18 @@ public final class StorageUsage {
   private StorageUsage() {}
 
   /** Counts without unseal keys. Then engines have only UUIDs, and KV v2 has no folders. */
-  public static StorageUsage of(SealedSnapshot snapshot) throws IOException {
-    return new StorageUsage().count(snapshot.archive(), new KvFolders());
+  public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
+    return new StorageUsage().count(snapshot.archive(), new KvFolders(scratch));
   }
 
-  /** Counts a decrypted snapshot. */
-  public static StorageUsage of(OpenSnapshot snapshot) throws IOException {
+  /**
+   * Counts a decrypted snapshot.
+   *
+   * @param scratch an empty file, which the caller closes
+   */
+  public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratch) throws IOException {
     StorageUsage usage = new StorageUsage();
-    KvFolders kv = new KvFolders();
+    KvFolders kv = new KvFolders(scratch);
     Namespace.folders(snapshot).forEach((path, folder) -> usage.names.put(folder, path));
     for (String path : snapshot.readableNamespaces()) {
       Namespace namespace = snapshot.namespace(path);

@@ -1,11 +1,12 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * The seal of a cluster, which encrypts the cluster's own keys. {@link SealServices} says how to
- * add one.
+ * The seal of a cluster, which encrypts the cluster's own keys. {@link KeyService} says how to add
+ * one.
  *
  * @param type such as {@code shamir} or {@code awskms}
  * @param keyId the key outside the cluster, such as the ARN of a KMS key; empty if there is none
@@ -13,7 +14,7 @@ import vaultsnapshot.core.text.Printable;
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
-  static Seal of(String type, SealedMessage rootKey) {
+  public static Seal of(String type, SealedMessage rootKey) {
     String keyId = rootKey.isFromEnterprise() ? "" : rootKey.keyId();
     return new Seal(type, keyId, ByteBuffer.wrap(rootKey.bytes()));
   }
@@ -28,14 +29,22 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return type.equals("static");
   }
 
-  /** Returns whether the key is in AWS KMS. Only such a seal can have a spare key. */
-  public boolean isKms() {
+  boolean isTransit() {
+    return type.equals("transit");
+  }
+
+  Optional<KeyService> keyService() {
+    return KeyService.all().stream().filter(service -> service.type().equals(type)).findFirst();
+  }
+
+  /** Returns whether a spare key can stand in for this seal. Its format is only for AWS KMS. */
+  public boolean allowsSpareKey() {
     return type.equals("awskms");
   }
 
   /** Returns whether a snapshot chooses the key that decrypts it, which could be a forger's. */
   public boolean choosesItsKey() {
-    return SealServices.keyChosenBy(this).isPresent();
+    return chosenKey().isPresent();
   }
 
   /** Names the key for people. Some seals store only its version. */
@@ -64,7 +73,20 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return bytes;
   }
 
+  private Optional<String> chosenKey() {
+    return keyService().flatMap(service -> service.keyChosenBy(keyId));
+  }
+
+  /** Returns what stays the same while a cluster keeps its key. */
   private String stableKeyId() {
-    return SealServices.stableKeyId(this);
+    return chosenKey()
+        .orElseGet(() ->
+            switch (type) {
+              case "static" -> keyId;
+              // Without a key service, a cluster with the same key still takes its snapshots.
+              case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
+              // Other seals store only the key's version, which changes with each rotation.
+              default -> "";
+            });
   }
 }

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

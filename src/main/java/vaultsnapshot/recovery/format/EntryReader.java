@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.format;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -7,6 +7,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.DamagedArchiveException;
@@ -22,6 +23,9 @@ public final class EntryReader implements Closeable {
 
   private ProtobufMessage entry = ProtobufMessage.parse(bytes);
   private byte[] key = {};
+
+  /** Most entries are skipped, and need no text. */
+  private @Nullable String keyText;
 
   /** Closing the reader closes {@code in}. */
   public EntryReader(InputStream in) throws IOException {
@@ -53,7 +57,7 @@ public final class EntryReader implements Closeable {
   }
 
   /** Saves time by leaving out some of the next entries in a folder, which ends with a slash. */
-  void skipMostOf(String folder) {
+  public void skipMostOf(String folder) {
     byte[] end = folder.getBytes(StandardCharsets.UTF_8);
     end[end.length - 1]++;
     archive.skipTowards(end);
@@ -69,6 +73,7 @@ public final class EntryReader implements Closeable {
         throw new DamagedArchiveException("an entry of state.bin has no key and value");
       }
       key = entry.bytes(1);
+      keyText = null;
     }
     return next.isPresent();
   }
@@ -84,7 +89,10 @@ public final class EntryReader implements Closeable {
   }
 
   public String key() {
-    return new String(key, StandardCharsets.UTF_8);
+    if (keyText == null) {
+      keyText = new String(key, StandardCharsets.UTF_8);
+    }
+    return keyText;
   }
 
   public byte[] value() {

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -33,7 +33,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  * @param beforeUse receives the key's name and address before each request
  */
 record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
-    implements SealServices.Service {
+    implements SealKeyUnwrapper {
   private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
   private static final String NAME = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -49,16 +49,6 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     public String toString() {
       return "content that " + key + " decrypted";
     }
-  }
-
-  @Override
-  public String type() {
-    return "transit";
-  }
-
-  @Override
-  public Optional<String> keyChosenBy(String keyVersion) {
-    return Optional.empty();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,10 +12,10 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
  * but not the second.
  */
 @SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
-record SealedChecksums(byte[] plain, SealedMessage message) {
+public record SealedChecksums(byte[] plain, SealedMessage message) {
 
   /** Returns whether an owner of this AES key wrote the archive. */
-  boolean areSealedWith(byte[] key) {
+  public boolean areSealedWith(byte[] key) {
     return equal(message.decrypt(key));
   }
 
@@ -24,13 +24,13 @@ record SealedChecksums(byte[] plain, SealedMessage message) {
   }
 
   /** Fails unless an owner of the seal's key wrote the archive. */
-  void check(SealKeyUnwrapper sealKey) throws IOException {
+  public void check(SealKeyUnwrapper sealKey) throws IOException {
     if (!equal(message.open(sealKey))) {
       throw changed();
     }
   }
 
-  static DamagedArchiveException changed() {
+  public static DamagedArchiveException changed() {
     return new DamagedArchiveException(
         "the archive was changed after the cluster wrote it. Use another snapshot.");
   }

@@ -1,6 +1,7 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -22,12 +23,8 @@ import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 
-/**
- * Decrypts with the AWS KMS key of a cluster that has auto-unseal.
- *
- * @param beforeUse receives the key's name before each request
- */
-record AwsKmsSeal(Consumer<String> beforeUse) implements SealServices.Service {
+/** Decrypts with the AWS KMS key of a cluster that has auto-unseal. */
+final class AwsKms implements KeyService {
   private static final Pattern ARN = Pattern.compile("arn:[^:]+:kms:([a-z0-9-]+):[^:]*:.+");
 
   @Override
@@ -41,7 +38,9 @@ record AwsKmsSeal(Consumer<String> beforeUse) implements SealServices.Service {
   }
 
   @Override
-  public byte[] unwrap(String keyArn, byte[] wrappedKey) throws IOException {
+  public byte[] unwrap(
+      String keyArn, byte[] wrappedKey, Map<String, String> variables, Consumer<String> beforeUse)
+      throws IOException {
     Matcher arn = ARN.matcher(keyArn);
     if (!arn.matches()) {
       throw new ExplainedException(
@@ -51,13 +50,14 @@ record AwsKmsSeal(Consumer<String> beforeUse) implements SealServices.Service {
       // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
       try (KmsClient kms = client().build()) {
         String region = kms.serviceClientConfiguration().region().id();
-        return decrypt(kms, keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region), wrappedKey);
+        return decrypt(
+            kms, keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region), wrappedKey, beforeUse);
       } catch (SdkException noReplica) {
         // The key's own Region follows.
       }
     }
     try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
-      return decrypt(kms, keyArn, wrappedKey);
+      return decrypt(kms, keyArn, wrappedKey, beforeUse);
     } catch (InvalidCiphertextException | IncorrectKeyException notOfThisKey) {
       throw new DamagedArchiveException(
           "it names the KMS key %s, but that key didn't encrypt it. Use another snapshot."
@@ -93,7 +93,8 @@ record AwsKmsSeal(Consumer<String> beforeUse) implements SealServices.Service {
     return KmsClient.builder().httpClientBuilder(AwsHttpClients.builder());
   }
 
-  private byte[] decrypt(KmsClient kms, String keyArn, byte[] wrappedKey) {
+  private static byte[] decrypt(
+      KmsClient kms, String keyArn, byte[] wrappedKey, Consumer<String> beforeUse) {
     beforeUse.accept("KMS key " + keyArn);
     return kms.decrypt(
             request -> request.keyId(keyArn).ciphertextBlob(SdkBytes.fromByteArray(wrappedKey)))

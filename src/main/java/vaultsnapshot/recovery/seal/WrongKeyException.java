@@ -1,10 +1,10 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** The unseal keys are invalid or don't open the snapshot. */
 public final class WrongKeyException extends ExplainedException {
-  WrongKeyException(String message) {
+  public WrongKeyException(String message) {
     super(message);
   }
 }

@@ -1,10 +1,7 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.format;
 
-import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -14,16 +11,13 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.GZIPInputStream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.EntryLimit;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Json;
 
 /** Decrypts entries. Every 'vault operator rotate' adds a key to the cluster's keyring. */
 public final class Keyring implements AutoCloseable {
   /** The entry that contains the keyring, encrypted with the root key. */
-  static final String ENTRY = "core/keyring";
+  public static final String ENTRY = "core/keyring";
 
   /** Each encrypted value begins with its key's number and the format's version. */
   private static final int HEADER_BYTES = Integer.BYTES + 1;
@@ -51,7 +45,7 @@ public final class Keyring implements AutoCloseable {
     }
   }
 
-  Keyring(byte[] entry, byte[] rootKey) throws IOException {
+  public Keyring(byte[] entry, byte[] rootKey) throws IOException {
     byte[] json = decrypt(ENTRY, entry, rootKey);
     for (Key key : StoredJson.read(ENTRY, json, Stored.class).keys()) {
       keys.put(key.term(), key.bytes(ENTRY));
@@ -63,19 +57,19 @@ public final class Keyring implements AutoCloseable {
   }
 
   /** Creates a copy that is erased separately. */
-  Keyring(Keyring original) {
+  public Keyring(Keyring original) {
     original.keys.forEach((term, key) -> keys.put(term, key.clone()));
   }
 
   /** Returns the key in an entry that contains a single one, and erases {@code content}. */
-  static byte[] keyIn(String entryKey, byte[] content) throws IOException {
+  public static byte[] keyIn(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).bytes(entryKey);
     Arrays.fill(content, (byte) 0);
     return key;
   }
 
   /** Returns whether this keyring has all keys of an earlier one. */
-  boolean contains(Keyring earlier) {
+  public boolean contains(Keyring earlier) {
     return earlier.keys.entrySet().stream()
         .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
   }
@@ -104,33 +98,6 @@ public final class Keyring implements AutoCloseable {
         .put(VERSION)
         .put(encrypted)
         .array();
-  }
-
-  /**
-   * Parses decrypted JSON. If it begins with {@code G}, the rest is compressed with gzip.
-   *
-   * @param name the entry's key or the secret's path, for the error message
-   */
-  public static JsonObject parse(String name, byte[] content) throws IOException {
-    byte[] json = content;
-    if (content.length > 0 && content[0] == 'G') {
-      try (InputStream in =
-          new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
-        json = in.readNBytes(EntryLimit.MAX_BYTES + 1);
-      } catch (IOException notGzip) {
-        throw StoredJson.unknownForm(name);
-      }
-      if (json.length > EntryLimit.MAX_BYTES) {
-        throw new ExplainedException(
-            "%s can't be read, because it has more than %d MiB when it is decompressed."
-                .formatted(name, EntryLimit.MAX_BYTES >> 20));
-      }
-    }
-    return Json.object(new String(json, StandardCharsets.UTF_8))
-        .orElseThrow(() ->
-            new ExplainedException(
-                "%s can't be read. Only JSON objects with at most %,d levels can."
-                    .formatted(name, Json.MAX_DEPTH)));
   }
 
   private static byte[] decrypt(String entryKey, byte[] value, byte[] key)

@@ -1,19 +1,25 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.usage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.contents.KvMetadata;
+import vaultsnapshot.recovery.contents.KvMount;
+import vaultsnapshot.recovery.contents.KvVersions;
+import vaultsnapshot.recovery.contents.Mount;
+import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.format.EntryReader;
 
-/**
- * Finds the folders to which the entries of KV engines belong. It needs the entries in their order,
- * and keeps a number for each version in memory.
- */
+/** Finds the folders to which the entries of KV engines belong. It needs them in their order. */
 final class KvFolders {
   /** Deeper folders count to their parents. */
   private static final int DEPTH = 2;
@@ -21,11 +27,13 @@ final class KvFolders {
   /** The KV engines by the folders of their entries. */
   private final Map<String, Engine> engines = new HashMap<>();
 
-  /** Each folder once, so that its entries share the text. */
-  private final Map<String, String> folders = new HashMap<>();
+  /** The folders of KV v2 engines. A version has the position of its folder in this list. */
+  private final List<String> folders = new ArrayList<>();
 
-  /** The folders of versions, by the first 64 bits of the hashes in their keys. */
-  private final FoldersByHash versions = new FoldersByHash();
+  private final VersionFolders versions;
+
+  /** The engine whose secrets are in {@link #folders} and {@link #versions}. */
+  private String currentEngine = "";
 
   private final MessageDigest sha256 = Sha256.newDigest();
 
@@ -37,6 +45,11 @@ final class KvFolders {
    */
   private record Engine(
       Namespace namespace, KvMount mount, String path, String names, String data, String salt) {}
+
+  /** Uses the empty file, which the caller closes. */
+  KvFolders(StagedFile scratch) {
+    versions = new VersionFolders(scratch);
+  }
 
   /** Adds the mount if it is a KV engine. */
   void add(Namespace namespace, Mount mount, String prefix) throws IOException {
@@ -77,33 +90,46 @@ final class KvFolders {
     if (!engine.mount().versioned()) {
       return folder(engine, key.substring(engine.names().length()));
     }
+    if (!mountFolder.equals(currentEngine)) {
+      currentEngine = mountFolder;
+      folders.clear();
+      versions.clear();
+    }
     if (key.startsWith(engine.data())) {
-      return hashIn(key, engine.data().length()).flatMap(versions::get);
+      return folderOfVersion(key, engine.data().length());
     }
-    if (!key.startsWith(engine.names())) {
-      return Optional.empty();
-    }
-    KvMetadata secret = KvMetadata.read(key, engine.namespace().decrypt(entry));
-    Optional<String> folder =
-        folder(engine, secret.name()).map(name -> folders.computeIfAbsent(name, _ -> name));
+    return key.startsWith(engine.names())
+        ? addSecret(engine, KvMetadata.read(key, engine.namespace().decrypt(entry)))
+        : Optional.empty();
+  }
+
+  /** Remembers the secret's folder for its versions, and returns it. */
+  private Optional<String> addSecret(Engine engine, KvMetadata secret) throws IOException {
+    Optional<String> folder = folder(engine, secret.name());
     if (folder.isPresent()) {
+      // The secrets of a folder follow each other.
+      if (folders.isEmpty() || !folders.getLast().equals(folder.get())) {
+        folders.add(folder.get());
+      }
       for (long version : secret.readableVersions()) {
         byte[] hash = KvVersions.hash(sha256, engine.salt(), secret.name(), version);
-        versions.put(ByteBuffer.wrap(hash).getLong(), folder.get());
+        versions.add(ByteBuffer.wrap(hash).getLong(), folders.size() - 1);
       }
     }
     return folder;
   }
 
-  /** A slash stands after the first three digits. */
-  private static Optional<Long> hashIn(String key, int start) {
+  /** Looks up the first 64 bits of the hash. A slash stands after its first three digits. */
+  private Optional<String> folderOfVersion(String key, int start) throws IOException {
+    long hash;
     try {
-      return Optional.of(
+      hash =
           HexFormat.fromHexDigitsToLong(key, start, start + 3) << 52
-              | HexFormat.fromHexDigitsToLong(key, start + 4, start + 17));
+              | HexFormat.fromHexDigitsToLong(key, start + 4, start + 17);
     } catch (IllegalArgumentException | IndexOutOfBoundsException noHash) {
       return Optional.empty();
     }
+    return versions.find(hash).map(folders::get);
   }
 
   private static Optional<String> folder(Engine engine, String name) {

@@ -1,10 +1,16 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.format;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.util.zip.GZIPInputStream;
+import vaultsnapshot.core.archive.EntryLimit;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 
@@ -16,10 +22,37 @@ import vaultsnapshot.core.text.RecordJson;
 public final class StoredJson {
   private StoredJson() {}
 
+  /**
+   * Parses decrypted JSON. If it begins with {@code G}, the rest is compressed with gzip.
+   *
+   * @param name the entry's key or the secret's path, for the error message
+   */
+  public static JsonObject parse(String name, byte[] content) throws IOException {
+    byte[] json = content;
+    if (content.length > 0 && content[0] == 'G') {
+      try (InputStream in =
+          new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
+        json = in.readNBytes(EntryLimit.MAX_BYTES + 1);
+      } catch (IOException notGzip) {
+        throw unknownForm(name);
+      }
+      if (json.length > EntryLimit.MAX_BYTES) {
+        throw new ExplainedException(
+            "%s can't be read, because it has more than %d MiB when it is decompressed."
+                .formatted(name, EntryLimit.MAX_BYTES >> 20));
+      }
+    }
+    return Json.object(new String(json, StandardCharsets.UTF_8))
+        .orElseThrow(() ->
+            new ExplainedException(
+                "%s can't be read. Only JSON objects with at most %,d levels can."
+                    .formatted(name, Json.MAX_DEPTH)));
+  }
+
   /** Like {@link #read(String, JsonObject, Class)}, for the decrypted content of an entry. */
   public static <T extends Record> T read(String name, byte[] content, Class<T> form)
       throws IOException {
-    return read(name, Keyring.parse(name, content), form);
+    return read(name, parse(name, content), form);
   }
 
   /**

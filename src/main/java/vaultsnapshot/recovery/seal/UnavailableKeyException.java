@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import vaultsnapshot.core.errors.ExplainedException;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.recovery.format.AesGcm;
+import vaultsnapshot.recovery.format.ProtobufMessage;
 
 /**
  * A message that the cluster's seal encrypted. It is the protobuf message {@code BlobInfo}, with
@@ -19,11 +21,11 @@ public record SealedMessage(byte[] bytes) {
   private static final int KEY_INFORMATION = 5;
 
   /** Returns whether Vault Enterprise wrote the message. It adds text around it. */
-  boolean isFromEnterprise() {
+  public boolean isFromEnterprise() {
     return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
   }
 
-  boolean isWellFormed() {
+  public boolean isWellFormed() {
     try {
       ProtobufMessage.parse(bytes).message(KEY_INFORMATION);
       return true;
@@ -33,22 +35,22 @@ public record SealedMessage(byte[] bytes) {
   }
 
   /** Returns whether the message has an AES key of its own, which a service must decrypt. */
-  boolean hasWrappedKey() {
+  public boolean hasWrappedKey() {
     return isWellFormed() && wrappedKey().length > 0;
   }
 
   /** Returns whether a transit engine encrypted the content, which is then a text. */
-  boolean isTransit() {
+  public boolean isTransit() {
     return isWellFormed()
         && new String(ciphertext(), StandardCharsets.ISO_8859_1).matches("vault:v\\d+:[!-~]+");
   }
 
   /** Returns whether only a service outside the cluster can decrypt the message. */
-  boolean needsService() {
+  public boolean needsService() {
     return hasWrappedKey() || isTransit();
   }
 
-  byte[] wrappedKey() {
+  public byte[] wrappedKey() {
     return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).bytes(5);
   }
 
@@ -61,17 +63,17 @@ public record SealedMessage(byte[] bytes) {
   }
 
   /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
-  String keyId() {
+  public String keyId() {
     return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).text(3);
   }
 
   /** Returns the AES key of this message. The caller overwrites it after use. */
-  byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
+  public byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
     return sealKey.unwrap(keyId(), wrappedKey());
   }
 
   /** Returns the content, or nothing if the seal's key is another one. */
-  Optional<byte[]> open(SealKeyUnwrapper sealKey) throws IOException {
+  public Optional<byte[]> open(SealKeyUnwrapper sealKey) throws IOException {
     if (!isWellFormed()) {
       return Optional.empty();
     }
@@ -83,7 +85,7 @@ public record SealedMessage(byte[] bytes) {
     }
   }
 
-  boolean isOpenedBy(SealKeyUnwrapper sealKey) throws IOException {
+  public boolean isOpenedBy(SealKeyUnwrapper sealKey) throws IOException {
     Optional<byte[]> content = open(sealKey);
     content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
     return content.isPresent();

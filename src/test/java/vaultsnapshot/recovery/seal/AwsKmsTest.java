@@ -1,10 +1,11 @@
-package vaultsnapshot.recovery.contents;
+package vaultsnapshot.recovery.seal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
@@ -17,11 +18,12 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The AWS SDK reads its settings from system properties, which other tests must not see. */
 @Isolated
-final class AwsKmsSealTest {
+final class AwsKmsTest {
   private static final String LOST = "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234";
   private static final String REPLICA = "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234";
 
-  private final AwsKmsSeal key = new AwsKmsSeal(_ -> {});
+  private final SealKeyUnwrapper key =
+      new SealServices(Map.of(), _ -> {}).of(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
 
   @AutoClose private final MockWebServer kms = new MockWebServer();
   private Map<String, String> properties = Map.of();
