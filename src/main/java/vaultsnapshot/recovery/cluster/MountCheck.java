@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import vaultsnapshot.core.tasks.ParallelCalls;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
@@ -27,6 +26,10 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
+  private interface Request<T> {
+    T run() throws VaultException, InterruptedException;
+  }
+
   /** Asks each mount in each namespace. */
   public static MountCheck ofAll(VaultSession cluster, boolean openBao)
       throws IOException, InterruptedException {
@@ -43,16 +46,8 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
         DataApi api = cluster.data(namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
         try {
           for (String path : afterRateLimit(() -> mounts(api))) {
-            calls.add(() -> {
-              try {
-                afterRateLimit(() -> {
-                  api.requireHelp(path);
-                  return true;
-                });
-              } catch (VaultException failure) {
-                silent.put(namespace + path, failure.getMessage());
-              }
-            });
+            calls.add(
+                () -> findError(api, path).ifPresent(error -> silent.put(namespace + path, error)));
           }
         } catch (VaultException refused) {
           unchecked.add(namespace);
@@ -67,15 +62,18 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
    */
   public static Optional<String> findError(DataApi api, String path) throws InterruptedException {
     try {
-      api.requireHelp(path);
-      return Optional.empty();
+      return afterRateLimit(() -> {
+        api.requireHelp(path);
+        return Optional.empty();
+      });
     } catch (VaultException failure) {
       return Optional.of(failure.getMessage());
     }
   }
 
-  /** So many requests at once can exceed a rate limit quota that the snapshot has brought. */
-  private static <T> T afterRateLimit(Task<T> request) throws IOException, InterruptedException {
+  /** A request that a rate limit quota refuses shows nothing about the mount. */
+  private static <T> T afterRateLimit(Request<T> request)
+      throws VaultException, InterruptedException {
     Instant deadline = Instant.now().plus(ANSWER_LIMIT);
     while (true) {
       try {

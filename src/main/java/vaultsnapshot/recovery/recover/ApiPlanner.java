@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.contents.Namespace;
  * @param prefix what the user has typed before these paths
  */
 record ApiPlanner(
-    RecoveryRequest request, Namespace snapshot, Mount engine, String prefix, PlanBuilder planner) {
+    RecoveryRequest request, Namespace snapshot, Mount engine, String prefix, PlanBuilder plan) {
   /**
    * Returns false if the API can't write this engine's data.
    *
@@ -69,14 +69,14 @@ record ApiPlanner(
     ApiItems items = reader.read(selection, live);
     live.requireType(KvMount.engine(engine.description()), selection.path());
     if (!live.exists()) {
-      planner.addEngine(new MissingEngine(api, engine, live.path(), prefix + live.path()));
+      plan.addEngine(new MissingEngine(api, engine, live.path(), prefix + live.path()));
     } else if (engine.hasUserData()) {
-      planner.useEngine(new PlannedEngine(api, live, prefix + live.path()));
+      plan.useEngine(new PlannedEngine(api, live, prefix + live.path()));
     }
     boolean isReplaced =
         live.path().equals(engine.path()) && !live.uuid().equals(Optional.of(engine.uuid()));
     if ((isReplaced || !live.exists()) && !items.lostWithEngine().isEmpty()) {
-      planner.addLoss(prefix + live.path(), items.lostWithEngine());
+      plan.addLoss(prefix + live.path(), items.lostWithEngine());
     }
     boolean hasOthers =
         selection.isFolder() && live.exists() && !isReplaced && items.records().isPresent();
@@ -90,7 +90,7 @@ record ApiPlanner(
       add(selection, first, items);
       if (hasOthers) {
         UncomparedItems.find(snapshot, engine, selection, items.records().orElseThrow())
-            .forEach(path -> planner.addUncompared(prefix + path));
+            .forEach(path -> plan.addUncompared(prefix + path));
       }
     } catch (MissingFromSnapshotException missing) {
       Optional<Item> setting = settings.item(selection.path());
@@ -115,7 +115,7 @@ record ApiPlanner(
   private void add(Selection selection, List<Item> settings, ApiItems items)
       throws IOException, InterruptedException {
     ItemsInNamespace typed = new ItemsInNamespace(prefix, items);
-    planner.add(
+    plan.add(
         selection.withPrefix(prefix), settings.stream().map(typed::withPrefix).toList(), typed);
   }
 

@@ -36,7 +36,7 @@ final class PathPlanner {
 
   private final RecoveryRequest request;
   private final OpenSnapshot snapshot;
-  private final PlanBuilder planner;
+  private final PlanBuilder plan;
   private final Task<PresentCluster> cluster;
   private final RecordPlanner records;
 
@@ -49,14 +49,14 @@ final class PathPlanner {
   PathPlanner(
       RecoveryRequest request,
       OpenSnapshot snapshot,
-      PlanBuilder planner,
+      PlanBuilder plan,
       Task<PresentCluster> cluster)
       throws IOException {
     this.request = request;
     this.snapshot = snapshot;
-    this.planner = planner;
+    this.plan = plan;
     this.cluster = cluster;
-    this.records = new RecordPlanner(request, planner, snapshot);
+    this.records = new RecordPlanner(request, plan, snapshot);
   }
 
   void chooseAll() throws IOException, InterruptedException {
@@ -75,7 +75,7 @@ final class PathPlanner {
       try {
         choose(selection, namespace, prefix);
       } catch (MissingFromSnapshotException missing) {
-        planner.addAbsent(selection, missing.getMessage());
+        plan.addAbsent(selection, missing.getMessage());
         hasEngine = true;
       }
     }
@@ -83,9 +83,9 @@ final class PathPlanner {
       throw new ExplainedException(
           "--whole needs the path of an engine or login method, such as secret/. To recover single items, omit it.");
     }
-    planner.markCompared(records::covers);
+    plan.markCompared(records::covers);
     for (Selection absent : records.plan(cluster)) {
-      planner.addAbsent(
+      plan.addAbsent(
           absent,
           notFound.getOrDefault(
               absent,
@@ -97,13 +97,13 @@ final class PathPlanner {
   private void choose(Selection typed, String namespace, String prefix)
       throws IOException, InterruptedException {
     if (!snapshot.readableNamespaces().contains(namespace)) {
-      planner.refuse(
+      plan.refuse(
           typed.path(),
           "Its namespace has its own unseal keys, so only 'restore' can bring it back.");
       return;
     }
     if (typed.path().equals(prefix)) {
-      planner.refuse(typed.path(), "This is a namespace. Type the paths of its engines or items.");
+      plan.refuse(typed.path(), "This is a namespace. Type the paths of its engines or items.");
       return;
     }
     Selection inner =
@@ -124,7 +124,7 @@ final class PathPlanner {
       impossible = Optional.of("Vault doesn't have its namespace, or your token may not use it.");
     }
     if (impossible.isPresent()) {
-      planner.refuse(typed.path(), impossible.get());
+      plan.refuse(typed.path(), impossible.get());
       return;
     }
     Namespace home = snapshot.namespace(namespace);
@@ -134,8 +134,7 @@ final class PathPlanner {
                 new MissingFromSnapshotException(
                     "%s isn't in this snapshot. Its engines and login methods are: %s"
                         .formatted(typed.path(), String.join(", ", home.enginePaths()))));
-    ApiPlanner viaApi =
-        new ApiPlanner(request.in(namespace, prefix), home, engine, prefix, planner);
+    ApiPlanner viaApi = new ApiPlanner(request.in(namespace, prefix), home, engine, prefix, plan);
     boolean isEngine = inner.asFolder().path().equals(engine.path());
     if (request.version().isPresent() && (isEngine || !engine.type().matches("kv|generic"))) {
       throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
@@ -172,7 +171,7 @@ final class PathPlanner {
     LostMount lost = new LostMount(namespace, engine);
     if (isWhole || (isEngine && isLost(lost, home, api))) {
       requireWhole(lost, home, api, typed);
-      planner.addWholeMount(lost);
+      plan.addWholeMount(lost);
     } else {
       records.add(isEngine ? typed.asFolder() : typed, namespace, engine);
     }

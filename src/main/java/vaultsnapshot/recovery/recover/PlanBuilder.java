@@ -212,7 +212,7 @@ final class PlanBuilder {
     return new Decision(action, difference);
   }
 
-  RecoveryPlan plan() {
+  RecoveryPlan build() {
     missingEngines.keySet().removeIf(this::getsNothing);
     losses.keySet().removeIf(this::getsNothing);
     return new RecoveryPlan(

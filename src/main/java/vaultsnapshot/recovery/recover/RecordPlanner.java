@@ -35,7 +35,7 @@ final class RecordPlanner {
   private static final String ONLY_WHOLE = "Recover the whole engine, or use 'restore'.";
 
   private final RecoveryRequest request;
-  private final PlanBuilder planner;
+  private final PlanBuilder plan;
   private final OpenSnapshot older;
   private final RecordNames names;
 
@@ -47,10 +47,9 @@ final class RecordPlanner {
 
   private final List<Selection> selections = new ArrayList<>();
 
-  RecordPlanner(RecoveryRequest request, PlanBuilder planner, OpenSnapshot older)
-      throws IOException {
+  RecordPlanner(RecoveryRequest request, PlanBuilder plan, OpenSnapshot older) throws IOException {
     this.request = request;
-    this.planner = planner;
+    this.plan = plan;
     this.older = older;
     this.names = new RecordNames(older);
     this.base = request.api().namespace().isEmpty() ? "" : request.api().namespace() + "/";
@@ -106,7 +105,7 @@ final class RecordPlanner {
       if (folder.isFolder()
           && !absent.contains(folder)
           && old.values().stream().noneMatch(item -> selects(folder, item.path()))) {
-        planner.refuse(folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
+        plan.refuse(folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
       }
     }
     // Settings that were never written have no record.
@@ -140,7 +139,7 @@ final class RecordPlanner {
     }
     // In a folder, salts and the like count only if they differ, as in 'diff'.
     fixed.stream()
-        .filter(item -> !planner.hasWholeMount(engineOf(item)))
+        .filter(item -> !plan.hasWholeMount(engineOf(item)))
         .filter(item ->
             item.records().entrySet().stream()
                 .anyMatch(
@@ -158,7 +157,7 @@ final class RecordPlanner {
       StoredItem item = then.or(() -> live).orElseThrow();
       String path = pathOf(item);
       if (then.isPresent() && takenPaths.contains(item.path())) {
-        planner.refuse(path, "Vault has another one with this name. Rename that one first.");
+        plan.refuse(path, "Vault has another one with this name. Rename that one first.");
       } else if (then.isPresent()
           || (item.isSettings() && absent.removeIf(selection -> selection.path().equals(path)))) {
         boolean oldCredentials =
@@ -177,7 +176,7 @@ final class RecordPlanner {
   }
 
   private void refuse(StoredItem item) {
-    planner.refuse(
+    plan.refuse(
         pathOf(item),
         "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
             + ONLY_WHOLE);
@@ -201,17 +200,16 @@ final class RecordPlanner {
       throws IOException {
     LostMount engine = engineOf(item);
     Optional<Mount> live = cluster.find(engine.namespace(), engine.mount().uuid());
-    if (planner.hasWholeMount(engine)) {
+    if (plan.hasWholeMount(engine)) {
       return;
     }
     if (live.isEmpty()) {
-      planner.refuse(
+      plan.refuse(
           path,
           "Its engine was disabled, or the snapshot comes from another cluster. A new engine has other salts and keys. Recover all of it: vault-snapshot recover --whole "
               + Printable.shellWord(engine.fullPath().substring(base.length())));
     } else if (comparison.takesFromOthers(present)) {
-      planner.refuse(
-          path, "Another role has its role ID now. Give that one another role ID first.");
+      plan.refuse(path, "Another role has its role ID now. Give that one another role ID first.");
     } else {
       Difference difference = comparison.difference();
       if (difference.state() != Difference.State.SAME
@@ -230,7 +228,7 @@ final class RecordPlanner {
                   .filter(_ -> engine.mount().isLogin() && name.startsWith("user/"))
                   .map(user -> user.substring("user/".length()));
       boolean isOld = oldCredentials || difference.state() == Difference.State.MISSING;
-      planner.addMerged(
+      plan.addMerged(
           new MergedItem(
               path,
               engine.namespace(),

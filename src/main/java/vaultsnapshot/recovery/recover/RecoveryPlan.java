@@ -73,9 +73,9 @@ public record RecoveryPlan(
       Task<PresentCluster> cluster,
       IntConsumer compared)
       throws IOException, InterruptedException {
-    PlanBuilder planner = new PlanBuilder(request, compared);
-    new PathPlanner(request, snapshot, planner, cluster).chooseAll();
-    return planner.plan();
+    PlanBuilder plan = new PlanBuilder(request, compared);
+    new PathPlanner(request, snapshot, plan, cluster).chooseAll();
+    return plan.build();
   }
 
   /** Returns the items with this action, sorted by their paths. */

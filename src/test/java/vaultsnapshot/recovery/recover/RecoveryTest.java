@@ -197,7 +197,7 @@ final class RecoveryTest {
     for (Selection selection : selections) {
       planner.add(selection, List.of(), items());
     }
-    return planner.plan();
+    return planner.build();
   }
 
   private RecoveryResult run(RecoveryPlan plan) throws IOException {
