@@ -13,18 +13,31 @@ import java.util.function.Consumer;
  * <p><b>To add a seal:</b>
  *
  * <ol>
- *   <li>Implement this interface in a new class. {@code AwsKms} is an example.
+ *   <li>Implement this interface in a new class. {@code AwsKms} is an example, and {@code
+ *       AwsKmsTest} tests it with a fake server.
  *   <li>Add the class to {@link #all}.
- *   <li>If it needs a library, add that to {@code pom.xml} with the scope {@code provided}. The
- *       build then packs it into the command, and not into the function.
+ *   <li>If it needs a library, add that to {@code pom.xml} with the scope {@code provided}, so that
+ *       only the command gets it. {@code ./test --all} prints its line for {@code
+ *       tools/requirements/libraries.txt}.
+ *   <li>Name the seal in {@code README.md} (Limits), {@code docs/recover.md} (Requirements) and
+ *       {@code docs/restore.md} (Move or copy a cluster).
  * </ol>
  *
- * Every command then opens its snapshots and restores into its clusters. The rest of the code reads
- * the messages, decrypts them and checks the archive in the same way for each service.
+ * No other class or test changes. Every command then opens the seal's snapshots and restores into
+ * its clusters, because the messages have one format for all services. Only spare keys are for AWS
+ * alone.
  */
 interface KeyService {
   static List<KeyService> all() {
     return List.of(new AwsKms());
+  }
+
+  /**
+   * Stands in for {@link #keyChosenBy} while a seal has no class. A cluster with the same key still
+   * takes its snapshots. Most seals store only the key's version, which changes with each rotation.
+   */
+  static String keyWithoutService(String type, String keyId) {
+    return type.equals("gcpckms") ? keyId.replaceFirst("/cryptoKeyVersions/.*", "") : "";
   }
 
   /** Returns the seal's name in the server's configuration, such as {@code awskms}. */
@@ -44,8 +57,9 @@ interface KeyService {
    * @param keyId as the server stored it, such as an ARN. Check it, because it can be forged
    * @param variables the environment, for settings that a snapshot doesn't contain
    * @param beforeUse call it with the key's name before each request, so that the user sees it
-   * @throws UnavailableKeyException with advice as its only argument, if the key is disabled,
-   *     deleted, denied or out of reach. The commands add which snapshot or cluster is meant
+   * @throws UnavailableKeyException with advice for the user, if the key is disabled, deleted,
+   *     denied or out of reach, or if the settings name another key. The commands add which
+   *     snapshot or cluster is meant
    */
   byte[] unwrap(
       String keyId, byte[] wrappedKey, Map<String, String> variables, Consumer<String> beforeUse)

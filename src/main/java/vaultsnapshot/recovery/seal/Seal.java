@@ -79,14 +79,8 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   /** Returns what stays the same while a cluster keeps its key. */
   private String stableKeyId() {
-    return chosenKey()
-        .orElseGet(() ->
-            switch (type) {
-              case "static" -> keyId;
-              // Without a key service, a cluster with the same key still takes its snapshots.
-              case "gcpckms" -> keyId.replaceFirst("/cryptoKeyVersions/.*", "");
-              // Other seals store only the key's version, which changes with each rotation.
-              default -> "";
-            });
+    return isStatic()
+        ? keyId
+        : chosenKey().orElseGet(() -> KeyService.keyWithoutService(type, keyId));
   }
 }

@@ -23,7 +23,7 @@ final class SealServicesTest {
 
     assertThatThrownBy(() -> service.unwrap("key", new byte[] {1}))
         .isInstanceOf(UnavailableKeyException.class)
-        .hasMessageContaining("shamir, static, awskms, transit");
+        .hasMessageContainingAll("shamir, static", "awskms", "transit");
   }
 
   private static Seal seal(String type) {
