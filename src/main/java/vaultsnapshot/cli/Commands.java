@@ -92,6 +92,7 @@ record Commands(CommandContext context) implements Callable<Integer> {
     // tools/release writes the output of this command into the archive.
     CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion());
     completion.getCommandSpec().usageMessage().hidden(true);
+    // A command that changes no cluster also belongs in READ_ONLY.
     return new CommandLine(this)
         .addSubcommand(new ListCommand(context))
         .addSubcommand(new VerifyCommand(context))

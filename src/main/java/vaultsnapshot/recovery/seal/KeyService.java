@@ -33,8 +33,9 @@ interface KeyService {
   }
 
   /**
-   * Stands in for {@link #keyChosenBy} while a seal has no class. A cluster with the same key still
-   * takes its snapshots. Most seals store only the key's version, which changes with each rotation.
+   * Stands in for {@link #keyChosenBy} while a seal has no class; with its class, delete its case
+   * here. Without one, a cluster with the same key still takes its snapshots. Most seals store only
+   * the key's version, which changes with each rotation.
    */
   static String keyWithoutService(String type, String keyId) {
     return type.equals("gcpckms") ? keyId.replaceFirst("/cryptoKeyVersions/.*", "") : "";
