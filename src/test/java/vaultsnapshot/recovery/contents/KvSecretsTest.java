@@ -100,6 +100,22 @@ final class KvSecretsTest {
   }
 
   @Test
+  void listHasEachEngineAtOrBelowThePath() throws Exception {
+    assertThat(list("snapshot.snap", ""))
+        .hasSize(23)
+        .containsKeys(
+            "a/deep/mount/b/c",
+            "kv2alias/x",
+            "local/x",
+            "old/x",
+            "plain/p",
+            "secret/app",
+            "upgraded/k/0");
+    assertThat(list("snapshot.snap", "a/deep")).containsOnlyKeys("a/deep/mount/b/c");
+    assertThat(list("snapshot.snap", "a/de")).isEmpty();
+  }
+
+  @Test
   void snapshotsOfOtherSealsCanBeRead() throws Exception {
     byte[] staticKey =
         OpenableSnapshots.decode(
