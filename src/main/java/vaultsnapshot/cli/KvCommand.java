@@ -6,17 +6,14 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
@@ -37,13 +34,6 @@ import vaultsnapshot.recovery.contents.OpenSnapshot;
         "You need the unseal keys that were valid when the snapshot was taken. See docs/recover.md.",
     synopsisSubcommandLabel = "COMMAND")
 record KvCommand(CommandContext context) {
-  /** Sorting needs the paths in memory, so a longer list is sorted in batches of this size. */
-  private static final int BATCH_SIZE = 10_000;
-
-  /** A batch of whole secrets would outlive the young generation, and memory would grow. */
-  private record Row(String path, String text) {}
-
-  private static final String ROW = "%-7s  %-30s  %s%n";
   private static final Gson JSON =
       new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
 
@@ -60,30 +50,26 @@ record KvCommand(CommandContext context) {
               description = "List only this path and the secrets below it.")
           String path)
       throws IOException, InterruptedException {
+    if (path.endsWith(".snap")
+        && snapshot.argument().equals(SnapshotSelector.NEWEST)
+        && SnapshotFile.find(path).isPresent()) {
+      context.note("PATH is a folder of secrets. To read that file, put --snapshot before it.");
+    }
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String folder = SecretPath.strip(path);
-      List<Row> batch = new ArrayList<>();
-      AtomicLong count = new AtomicLong();
-      secrets(opened)
-          .list(
-              folder,
-              secret -> {
-                if (count.getAndIncrement() == 0) {
-                  context.out().printf(ROW, "VERSION", "CREATED", "PATH");
-                }
-                batch.add(new Row(secret.path(), row(secret)));
-                if (batch.size() == BATCH_SIZE) {
-                  print(batch);
-                }
-              });
-      print(batch);
+      KvListing listing = new KvListing(context);
+      try {
+        secrets(opened).list(folder, listing::add);
+      } finally {
+        listing.finish();
+      }
       if (context.namespace().isEmpty() && !opened.namespaces().isEmpty()) {
         context.note(
             "For secrets of other namespaces, set VAULT_NAMESPACE. The snapshot has: "
                 + Printable.line(String.join(", ", opened.namespaces())));
       }
-      if (count.get() == 0) {
+      if (listing.isEmpty()) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot."
                 .formatted(folder.isEmpty() ? "" : " at " + folder));
@@ -94,22 +80,6 @@ record KvCommand(CommandContext context) {
 
   private KvSecrets secrets(OpenSnapshot snapshot) throws IOException {
     return snapshot.namespace(context.namespace()).kvSecrets();
-  }
-
-  private void print(List<Row> rows) {
-    rows.sort(Comparator.comparing(Row::path));
-    // Writing each line separately would take most of the time.
-    context.out().print(rows.stream().map(Row::text).collect(Collectors.joining()));
-    rows.clear();
-  }
-
-  private static String row(KvSecret secret) {
-    String path = Printable.line(secret.path());
-    return ROW.formatted(field(secret, "version"), field(secret, "created_time"), path);
-  }
-
-  private static String field(KvSecret secret, String name) {
-    return secret.metadata().map(metadata -> metadata.get(name)).map(KvCommand::text).orElse("-");
   }
 
   @Command(
@@ -131,7 +101,8 @@ record KvCommand(CommandContext context) {
       @Option(
               names = "--field",
               paramLabel = "NAME",
-              description = "Print only this field's value.")
+              description =
+                  "Print only this field's value, in any format as plain text and with a line break after it.")
           Optional<String> field,
       @Option(
               names = "--format",
@@ -143,6 +114,10 @@ record KvCommand(CommandContext context) {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       KvSecret secret = read(secrets(opened), path, version);
+      if (secret.isDeleted()) {
+        context.note(
+            "This version was deleted when the snapshot was taken, but its data is still there.");
+      }
       if (field.isPresent()) {
         printField(secret, field.get());
       } else if (format == Format.json) {

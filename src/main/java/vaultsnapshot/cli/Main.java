@@ -11,6 +11,7 @@ import java.util.Set;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InterruptHandler;
 import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.StandardOutput;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.NativeCrypto;
 
@@ -26,7 +27,8 @@ public final class Main {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String... arguments) {
-    PrintStream out = new SafeOutput(System.out);
+    StandardOutput output = new StandardOutput();
+    PrintStream out = new SafeOutput(output);
     PrintStream err = new SafeOutput(System.err);
     boolean terminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
@@ -37,7 +39,15 @@ public final class Main {
     useDefaultRegion(System.getenv());
     CommandContext context =
         new CommandContext(System.getenv(), System.in, out, err, terminal, InstantSource.system());
-    System.exit(InterruptHandler.run(() -> new Commands(context).run(arguments)));
+    int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
+    // On a full disk, a secret that was cut off would otherwise look like a success.
+    if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {
+      context.note(
+          "The command has finished, but its output is incomplete: %s."
+              .formatted(output.failure().get()));
+      exitCode = ExitCode.FAILED;
+    }
+    System.exit(exitCode);
   }
 
   /** The AWS CLI reads this variable, but the SDK doesn't. */

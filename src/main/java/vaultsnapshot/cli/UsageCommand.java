@@ -23,17 +23,13 @@ import vaultsnapshot.recovery.usage.StorageUsage;
     mixinStandardHelpOptions = true,
     header = "Show what fills the cluster's storage.",
     description =
-        "The command counts the entries of a snapshot by secrets engine, folder, login method and lease. You need the unseal keys that were valid when the snapshot was taken, unless you add --without-keys.")
+        "The command counts the entries of a snapshot by secrets engine, folder, login method and lease. It shows two levels of folders, each with all that is below it. You need the unseal keys that were valid when the snapshot was taken, unless you add --without-keys.")
 final class UsageCommand implements Callable<Integer> {
   private static final int SHOWN = 10;
 
   private final CommandContext context;
 
-  @Parameters(
-      paramLabel = "SNAPSHOT",
-      arity = "0..1",
-      defaultValue = SnapshotSelector.NEWEST,
-      description = SnapshotSelector.DESCRIPTION)
+  @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
   private String argument = SnapshotSelector.NEWEST;
 
   @Option(
@@ -45,6 +41,11 @@ final class UsageCommand implements Callable<Integer> {
 
   UsageCommand(CommandContext context) {
     this.context = context;
+  }
+
+  @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
+  void setSnapshot(String snapshot) {
+    argument = snapshot;
   }
 
   @Override

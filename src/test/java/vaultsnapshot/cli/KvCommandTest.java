@@ -60,6 +60,44 @@ final class KvCommandTest {
         .containsExactly("PATH", "secret/app", "secret/app/db");
   }
 
+  @Test
+  void deletedSecretsAreNamedApartFromTheResult() {
+    assertThat(cli.run(KEYS, "kv", "list", "--snapshot", FILE)).isZero();
+    assertThat(cli.err()).contains("or missing: secret/deleted, secret/never-written\n");
+
+    assertThat(cli.run(KEYS, "kv", "get", "secret/deleted", "--snapshot", FILE)).isZero();
+    assertThat(cli.err()).contains("This version was deleted");
+    assertThat(
+            cli.run(
+                KEYS,
+                "kv",
+                "get",
+                "secret/deleted-middle",
+                "--secret-version=2",
+                "--snapshot",
+                FILE))
+        .isZero();
+    assertThat(cli.err()).contains("This version was deleted");
+    assertThat(
+            cli.run(
+                KEYS,
+                "kv",
+                "get",
+                "secret/deleted-middle",
+                "--secret-version=0",
+                "--snapshot",
+                FILE))
+        .isZero();
+    assertThat(cli.out()).containsPattern("version +3");
+    assertThat(cli.err()).doesNotContain("was deleted");
+  }
+
+  @Test
+  void snapshotInThePlaceOfThePathIsNamed() {
+    assertThat(cli.run(KEYS, "kv", "list", FILE)).isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err()).contains("put --snapshot before it");
+  }
+
   /** Each write takes time, so that a million secrets took more than a minute. */
   @Test
   void listIsWrittenInLargePieces() {

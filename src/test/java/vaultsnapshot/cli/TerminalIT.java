@@ -43,6 +43,29 @@ final class TerminalIT {
     assertThat(output).contains("These unseal keys don't open the snapshot", "third");
   }
 
+  @Test
+  void outputThatIsCutOffIsAFailureUnlessItsReaderHasLeft() throws Exception {
+    Files.write(folder.resolve("keys"), KEYS.subList(0, 3));
+    String get =
+        "'%s' -jar '%s' kv get secret/app/db --field password --snapshot '%s' < '%s'"
+            .formatted(
+                Path.of(System.getProperty("java.home"), "bin", "java"),
+                InstalledTools.commandLineJar(),
+                OpenableSnapshots.file("snapshot.snap").toAbsolutePath(),
+                folder.resolve("keys"));
+    String output =
+        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
+            .run(
+                """
+                %s 1< /dev/null || echo "unwritable: $?"
+                { %1$s && echo "closed pipe: $?" >&2; } | true
+                """
+                    .formatted(get),
+                _ -> "");
+    assertThat(output)
+        .contains("its output is incomplete: Bad file", "unwritable: 3", "closed pipe: 0");
+  }
+
   /** People paste all unseal keys at once. */
   @Test
   void surplusKeysDontReachTheShell() throws Exception {

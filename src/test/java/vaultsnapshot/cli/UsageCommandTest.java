@@ -28,7 +28,7 @@ final class UsageCommandTest {
   @Test
   void enginesHaveNoNamesWithoutKeys() {
     String file = OpenableSnapshots.file("vault-1.15.3.snap").toString();
-    cli.run(List.of(), "usage", file, "--without-keys");
+    cli.run(List.of(), "usage", "--snapshot", file, "--without-keys");
     assertThat(cli.out())
         .as(cli.err())
         .containsPattern("17  engine 3d244db4-56c3-4629-cde6-61a54a7ffb4a\n")

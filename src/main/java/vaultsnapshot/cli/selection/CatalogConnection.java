@@ -77,12 +77,18 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
             || SnapshotFile.find(snapshot).isPresent()
         ? incomplete
         : new InvalidInputException(
-            (Files.isDirectory(Path.of(snapshot))
-                        ? "'%s' is a folder, not a file"
-                        : "There is no file '%s'")
-                    .formatted(snapshot)
+            whyNoFile(Path.of(snapshot)).formatted(snapshot)
                 + ". To look for it in S3, correct the settings",
             incomplete.problems());
+  }
+
+  private static String whyNoFile(Path path) {
+    if (Files.isDirectory(path)) {
+      return "'%s' is a folder, not a file";
+    }
+    return Files.exists(path)
+        ? "'%s' is a pipe or a device. Save the snapshot as a file first"
+        : "There is no file '%s'";
   }
 
   private static CatalogConnection openAddress(CommandContext context, String address)

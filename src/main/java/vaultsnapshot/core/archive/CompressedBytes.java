@@ -74,7 +74,7 @@ final class CompressedBytes {
 
   private DamagedArchiveException endedEarly() {
     return DamagedArchiveException.brokenOff(
-        "it ended early, after %d bytes, in %s. The server or the connection cut it off"
+        "it ended early, after %d bytes, in %s. A server, a connection or a copy cut it off"
             .formatted(sizeBytes, part));
   }
 

@@ -10,13 +10,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 
 /**
  * Stores what is written to it in a temporary file, which you can read several times. Closing it
@@ -31,6 +37,9 @@ public final class StagedFile extends OutputStream {
 
   /** Asking for the free space takes longer than a small write. */
   private static final long MAX_UNCHECKED_BYTES = RESERVE_BYTES / 2;
+
+  private static final String ADVICE =
+      "Set TMPDIR to another folder. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream";
 
   private final Path directory;
   private final LongSupplier freeSpace;
@@ -52,7 +61,22 @@ public final class StagedFile extends OutputStream {
   /** Creates an empty file in {@code directory}. */
   public static StagedFile createIn(Path directory) throws IOException {
     // Files.getFileStore() would fail in a chroot, which people use in rescue systems.
-    return new StagedFile(directory, directory.toFile()::getUsableSpace);
+    try {
+      return new StagedFile(directory, directory.toFile()::getUsableSpace);
+    } catch (FileSystemException refused) {
+      String reason =
+          switch (refused) {
+            case NoSuchFileException _ -> "The folder doesn't exist";
+            case AccessDeniedException _ -> "Permission denied";
+            default -> Objects.requireNonNullElse(refused.getReason(), "The system refused it");
+          };
+      throw notWritable(directory, reason, refused);
+    }
+  }
+
+  private static ExplainedException notWritable(Path directory, String reason, IOException cause) {
+    return new ExplainedException(
+        "Can't write a temporary file in %s: %s. %s".formatted(directory, reason, ADVICE), cause);
   }
 
   @Override
@@ -72,8 +96,14 @@ public final class StagedFile extends OutputStream {
     }
     allowedBytes -= length;
     ByteBuffer source = ByteBuffer.wrap(bytes, offset, length);
-    while (source.hasRemaining()) {
-      channel.write(source);
+    try {
+      while (source.hasRemaining()) {
+        channel.write(source);
+      }
+    } catch (ClosedChannelException interrupted) {
+      throw interrupted;
+    } catch (IOException refused) {
+      throw notWritable(directory, Failures.message(refused), refused);
     }
   }
 
@@ -87,8 +117,8 @@ public final class StagedFile extends OutputStream {
     long usable = freeSpace.getAsLong();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small for the snapshot: %d more bytes are needed, but only %d are free. Set TMPDIR to another folder. In Lambda, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
-              .formatted(directory, needed, usable));
+          "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. %s"
+              .formatted(directory, needed, usable, ADVICE));
     }
     allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }

@@ -108,11 +108,16 @@ public final class KvMetadata {
    * @param takenAt the archive's time, which is rounded to seconds
    */
   public boolean isDeleted(Instant takenAt) {
-    Optional<Version> current = version(currentVersion);
-    if (current.isEmpty() || current.get().destroyed()) {
+    return isDeleted(currentVersion, takenAt);
+  }
+
+  /** Like {@link #isDeleted(Instant)}, for any version. */
+  boolean isDeleted(long number, Instant takenAt) {
+    Optional<Version> version = version(number);
+    if (version.isEmpty() || version.get().destroyed()) {
       return true;
     }
-    Instant deletion = current.get().deletion();
+    Instant deletion = version.get().deletion();
     return !deletion.equals(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
   }
 

@@ -40,6 +40,11 @@ public record KvMount(String path, String storage, boolean versioned) {
     return version.equals(Optional.of("2")) ? V2 : V1;
   }
 
+  /** Returns the engine's whole folder. KV v2 uses only one folder in it. */
+  String folder() {
+    return versioned ? storage.replaceFirst("[^/]+/$", "") : storage;
+  }
+
   /** Returns the key prefix of the entries that contain the secrets' names. */
   public String namePrefix() {
     return versioned ? storage + "metadata/" : storage;

@@ -12,11 +12,16 @@ import java.util.Optional;
  * @param metadata the {@code metadata} that Vault's API returns; nothing for KV v1
  * @param settings all settings such as {@code max_versions}, and the custom metadata; empty for KV
  *     v1
+ * @param isDeleted whether Vault returned no data for this version when the snapshot was taken
  */
 public record KvSecret(
-    String path, JsonElement value, Optional<JsonObject> metadata, JsonObject settings) {
+    String path,
+    JsonElement value,
+    Optional<JsonObject> metadata,
+    JsonObject settings,
+    boolean isDeleted) {
   KvSecret(String path, JsonObject data) {
-    this(path, data, Optional.empty(), new JsonObject());
+    this(path, data, Optional.empty(), new JsonObject(), false);
   }
 
   /** Returns the secret's fields. */

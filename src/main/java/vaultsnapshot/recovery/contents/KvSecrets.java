@@ -23,8 +23,16 @@ public record KvSecrets(Namespace namespace) {
    * Lists the secrets at and below {@code path}, without their data. An empty path lists all.
    *
    * @param found receives each secret; they are unsorted, because KV v2 encrypts the names
+   * @throws ExplainedException after the last one, if the list is incomplete
    */
   public void list(String path, Consumer<KvSecret> found) throws IOException {
+    for (KvMount mount : listReadable(path, found)) {
+      requireUpgraded(mount);
+    }
+  }
+
+  /** Returns the engines that it has read. */
+  private List<KvMount> listReadable(String path, Consumer<KvSecret> found) throws IOException {
     String folder = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
         namespace.mounts().stream()
@@ -42,6 +50,34 @@ public record KvSecrets(Namespace namespace) {
         }
       }
     }
+    return mounts;
+  }
+
+  /**
+   * An upgrade to KV v2 converts one secret after the other, and can take minutes. Until then, the
+   * others are outside the engine's new folder, where no lookup finds them.
+   */
+  private void requireUpgraded(KvMount mount) throws IOException {
+    if (!mount.versioned()) {
+      return;
+    }
+    try (EntryReader reader = namespace.open()) {
+      // Field 2 of the message UpgradeInfo is "done".
+      if (reader.find(mount.storage() + "upgrading")
+          && ProtobufMessage.read(reader.key(), namespace.decrypt(reader), info -> info.number(2))
+              != 0) {
+        return;
+      }
+    }
+    try (EntryReader reader = namespace.open()) {
+      while (reader.next(mount.folder())) {
+        if (!reader.key().startsWith(mount.storage())) {
+          throw new ExplainedException(
+              "%s was being upgraded to KV v2 when the snapshot was taken, so only some of its secrets can be read. Choose an earlier or later snapshot with --snapshot."
+                  .formatted(Printable.line(mount.path())));
+        }
+      }
+    }
   }
 
   private KvSecret describe(KvMount mount, EntryReader reader) throws IOException {
@@ -54,7 +90,8 @@ public record KvSecrets(Namespace namespace) {
         mount.path() + metadata.name(),
         new JsonObject(),
         metadata.describe(metadata.currentVersion()),
-        new JsonObject());
+        new JsonObject(),
+        metadata.isDeleted(reader.archive().time()));
   }
 
   /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
@@ -82,6 +119,7 @@ public record KvSecrets(Namespace namespace) {
   public List<String> readFolder(String folder, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(folder);
+    requireUpgraded(mount);
     String names = folder.substring(mount.path().length());
     AtomicInteger found = new AtomicInteger();
     List<String> deleted = new ArrayList<>();
@@ -167,6 +205,7 @@ public record KvSecrets(Namespace namespace) {
       }
     }
     if (found.isEmpty()) {
+      requireUpgraded(mount);
       throw notFound(path);
     }
     return found.getFirst();
@@ -179,11 +218,16 @@ public record KvSecrets(Namespace namespace) {
           "The snapshot contains no readable version of %s. Choose an earlier snapshot with --snapshot."
               .formatted(path));
     }
-    long number = version.orElse(metadata.currentVersion());
+    // As in Vault, version 0 is the newest.
+    long number = version.filter(chosen -> chosen != 0).orElse(metadata.currentVersion());
     if (!metadata.readableVersions().contains(number)) {
       throw new MissingFromSnapshotException(
-          "The snapshot doesn't contain version %d of %s, only %s. Choose another version with --secret-version, or an earlier snapshot with --snapshot."
-              .formatted(number, path, metadata.readableVersions()));
+          "The snapshot doesn't contain version %d of %s, only %s.%s Choose another version with --secret-version, or an earlier snapshot with --snapshot."
+              .formatted(
+                  number,
+                  path,
+                  metadata.readableVersions(),
+                  metadata.describe(number).isPresent() ? " It was destroyed." : ""));
     }
     return number;
   }
@@ -206,7 +250,7 @@ public record KvSecrets(Namespace namespace) {
     // The path of Vault's API, which people copy from policies and logs.
     String withoutData = path.replaceFirst("/(data|metadata)/", "/");
     Set<String> similar = new HashSet<>();
-    list(
+    listReadable(
         "",
         secret -> {
           if (secret.path().startsWith(folder)) {

@@ -85,6 +85,7 @@ public final class KvVersions {
         useTimes();
       }
       String versions = mount.storage() + "versions/";
+      Instant takenAt = reader.archive().time();
       while (!wanted.isEmpty()) {
         if (!reader.next(hasNoSalt ? versions : wanted.firstKey())) {
           if (hasNoSalt) {
@@ -97,7 +98,7 @@ public final class KvVersions {
         Version version =
             wanted.remove(hasNoSalt ? createdTime(reader.key(), content) : reader.key());
         if (version != null) {
-          receiver.accept(path(version), () -> secret(version, content));
+          receiver.accept(path(version), () -> secret(version, content, takenAt));
         }
       }
     }
@@ -140,14 +141,16 @@ public final class KvVersions {
     unsalted.clear();
   }
 
-  private KvSecret secret(Version version, Content<byte[]> content) throws IOException {
+  private KvSecret secret(Version version, Content<byte[]> content, Instant takenAt)
+      throws IOException {
     String path = path(version);
     byte[] data = ProtobufMessage.read(path, content.read(), message -> message.bytes(1));
     return new KvSecret(
         path,
         Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
         version.secret().describe(version.number()),
-        version.secret().settings());
+        version.secret().settings(),
+        version.secret().isDeleted(version.number(), takenAt));
   }
 
   private void useSalt(String salt) {

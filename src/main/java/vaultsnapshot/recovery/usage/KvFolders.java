@@ -21,14 +21,11 @@ import vaultsnapshot.recovery.format.EntryReader;
 
 /** Finds the folders to which the entries of KV engines belong. It needs them in their order. */
 final class KvFolders {
-  /** Deeper folders count to their parents. */
-  private static final int DEPTH = 2;
-
   /** The KV engines by the folders of their entries. */
   private final Map<String, Engine> engines = new HashMap<>();
 
   /** The folders of KV v2 engines. A version has the position of its folder in this list. */
-  private final List<String> folders = new ArrayList<>();
+  private final List<Folder> folders = new ArrayList<>();
 
   private final VersionFolders versions;
 
@@ -82,13 +79,14 @@ final class KvFolders {
    *
    * @param mountFolder the beginning of {@code key} that names its engine
    */
-  Optional<String> folderOf(String mountFolder, String key, EntryReader entry) throws IOException {
+  Optional<Folder> folderOf(String mountFolder, String key, EntryReader entry) throws IOException {
     Engine engine = engines.get(mountFolder);
     if (engine == null) {
       return Optional.empty();
     }
-    if (!engine.mount().versioned()) {
-      return folder(engine, key.substring(engine.names().length()));
+    // During an upgrade, KV v2 still has secrets in the form of v1.
+    if (!engine.mount().versioned() || !key.startsWith(engine.mount().storage())) {
+      return Folder.ofSecret(engine.path(), key.substring(mountFolder.length()));
     }
     if (!mountFolder.equals(currentEngine)) {
       currentEngine = mountFolder;
@@ -104,8 +102,8 @@ final class KvFolders {
   }
 
   /** Remembers the secret's folder for its versions, and returns it. */
-  private Optional<String> addSecret(Engine engine, KvMetadata secret) throws IOException {
-    Optional<String> folder = folder(engine, secret.name());
+  private Optional<Folder> addSecret(Engine engine, KvMetadata secret) throws IOException {
+    Optional<Folder> folder = Folder.ofSecret(engine.path(), secret.name());
     if (folder.isPresent()) {
       // The secrets of a folder follow each other.
       if (folders.isEmpty() || !folders.getLast().equals(folder.get())) {
@@ -120,7 +118,7 @@ final class KvFolders {
   }
 
   /** Looks up the first 64 bits of the hash. A slash stands after its first three digits. */
-  private Optional<String> folderOfVersion(String key, int start) throws IOException {
+  private Optional<Folder> folderOfVersion(String key, int start) throws IOException {
     long hash;
     try {
       hash =
@@ -130,13 +128,5 @@ final class KvFolders {
       return Optional.empty();
     }
     return versions.find(hash).map(folders::get);
-  }
-
-  private static Optional<String> folder(Engine engine, String name) {
-    int end = -1;
-    for (int i = 0; i < DEPTH && name.indexOf('/', end + 1) >= 0; i++) {
-      end = name.indexOf('/', end + 1);
-    }
-    return end < 0 ? Optional.empty() : Optional.of(engine.path() + name.substring(0, end + 1));
   }
 }

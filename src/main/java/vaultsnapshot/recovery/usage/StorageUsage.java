@@ -19,7 +19,7 @@ public final class StorageUsage {
   private static final String LEASES = "sys/expire/id/";
 
   private final Map<String, Sum> parts = new HashMap<>();
-  private final Map<String, Sum> folders = new HashMap<>();
+  private final Map<Folder, Sum> folders = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
   /** The folder of the last engine or login method, because its entries follow each other. */
@@ -45,6 +45,11 @@ public final class StorageUsage {
     void add(long entryBytes) {
       entries++;
       bytes += entryBytes;
+    }
+
+    void add(Sum other) {
+      entries += other.entries;
+      bytes += other.bytes;
     }
   }
 
@@ -117,13 +122,16 @@ public final class StorageUsage {
   }
 
   private static String describe(String key) {
+    if (key.startsWith("sys/expire/")) {
+      return "leases"; // Each has an entry that names its token.
+    }
     if (key.startsWith("sys/token/")) {
       return "tokens";
     }
     return key.startsWith("sys/policy/") ? "policies" : "settings of the cluster";
   }
 
-  private static Sum sum(Map<String, Sum> sums, String name) {
+  private static <T> Sum sum(Map<T, Sum> sums, T name) {
     return sums.computeIfAbsent(name, _ -> new Sum());
   }
 
@@ -132,9 +140,21 @@ public final class StorageUsage {
     return sorted(parts);
   }
 
-  /** Returns the largest folders of KV engines. */
+  /** Returns the folders of KV engines, each with all that is below it, the largest first. */
   public List<Size> folders() {
-    return sorted(folders);
+    Map<String, Sum> totals = new HashMap<>();
+    folders.forEach((folder, own) -> {
+      sum(totals, folder.path()).add(own);
+      folder.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
+    });
+    // A parent with nothing but one folder would repeat its row.
+    folders.forEach((folder, own) ->
+        folder
+            .parent()
+            .map(Folder::path)
+            .filter(parent -> sum(totals, parent).entries == own.entries)
+            .ifPresent(totals::remove));
+    return sorted(totals);
   }
 
   /** Returns the largest groups of leases, by the paths that created them. */

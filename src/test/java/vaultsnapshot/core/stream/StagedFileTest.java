@@ -8,7 +8,6 @@ import static vaultsnapshot.core.config.Explained.PERMANENT;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,15 +66,16 @@ final class StagedFileTest {
       assertThatThrownBy(() -> stage(file))
           .is(PERMANENT)
           .hasMessage(
-              "%s is too small for the snapshot: %d more bytes are needed, but only %d are free. Set TMPDIR to another folder. In Lambda, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
+              "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another folder. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
                   .formatted(directory, RESERVE_BYTES + 600, RESERVE_BYTES + 400));
     }
   }
 
   @Test
   void missingDirectoryIsAnError() {
-    assertThatExceptionOfType(NoSuchFileException.class)
-        .isThrownBy(() -> StagedFile.createIn(directory.resolve("missing")));
+    assertThatThrownBy(() -> StagedFile.createIn(directory.resolve("missing")))
+        .is(PERMANENT)
+        .hasMessageContaining("missing: The folder doesn't exist. Set TMPDIR");
   }
 
   private static void stage(StagedFile file) throws IOException {

@@ -63,7 +63,8 @@ final class KvSecretsTest {
           Optional<Long> version = Optional.of(Long.valueOf(number));
           if (expected.get("destroyed").getAsBoolean()) {
             assertThatThrownBy(() -> secrets.read("secret/" + name, version))
-                .hasMessageContaining("doesn't contain version 2 of secret/destroyed, only [1, 3]");
+                .hasMessageContaining(
+                    "doesn't contain version 2 of secret/destroyed, only [1, 3]. It was destroyed.");
           } else {
             JsonObject metadata = secrets.read("secret/" + name, version).metadata().orElseThrow();
             assertThat(metadata.entrySet()).containsAll(expected.entrySet());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,7 @@ import vaultsnapshot.recovery.contents.OpenSnapshot;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
 import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.KvSnapshot;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
 
 final class StorageUsageTest {
   @AutoClose private StagedFile scratch;
@@ -43,6 +46,37 @@ final class StorageUsageTest {
           .hasSize(100)
           .allMatch(folder -> folder.entries() == 200);
     }
+  }
+
+  /** A secret of KV v2 has its metadata and an entry for each version. */
+  @Test
+  void foldersOfSeveralEnginesAreCounted() throws IOException {
+    try (OpenSnapshot opened = OpenableSnapshots.openBao()) {
+      assertThat(StorageUsage.of(opened, scratch).folders())
+          .map(folder -> folder.name() + " " + folder.entries())
+          .containsExactlyInAnyOrder(
+              "upgraded/k/ 7",
+              "secret/app/ 4",
+              "secret/team/ünï/ 2",
+              "secret/after/ 2",
+              "a/deep/mount/b/ 2",
+              "old/x/ 1",
+              "old/ключ/ 1");
+    }
+  }
+
+  @Test
+  void leaseAndItsEntryBelowTheTokenAreBothLeases() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    SyntheticSnapshot.write(
+        out,
+        Stream.of("sys/expire/id/pki/issue/web/1", "sys/expire/token/t/1")
+            .map(key -> SyntheticSnapshot.entry(key.getBytes(StandardCharsets.UTF_8), new byte[1]))
+            .toList(),
+        1);
+    assertThat(StorageUsage.of(OpenableSnapshots.sealed(out.toByteArray()), scratch).parts())
+        .map(part -> part.name() + " " + part.entries())
+        .containsExactly("leases 2");
   }
 
   /**
