@@ -180,6 +180,10 @@ record DiffTexts(CommandContext context, Scope scope, boolean json) {
     if (diff.rotated()) {
       notes.add("The cluster's encryption key was rotated.");
     }
+    if (diff.paused()) {
+      notes.add(
+          "A snapshot was taken while 'recover' had paused the clients, so rate limit quotas aren't compared.");
+    }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(
           "These records of the cluster itself differ: "

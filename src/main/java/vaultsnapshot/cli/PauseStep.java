@@ -26,7 +26,8 @@ final class PauseStep {
   @Option(
       names = "--confirm",
       paramLabel = "HOST",
-      description = "Confirm the pause with the cluster's host name.")
+      description =
+          "Confirm the pause with the cluster's host name. Other writes still need your yes.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(

@@ -2,6 +2,7 @@ package vaultsnapshot.cli;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.api.RecoveryRequest;
 import vaultsnapshot.recovery.api.Selection;
 import vaultsnapshot.recovery.cluster.ClientPause;
@@ -29,6 +31,9 @@ import vaultsnapshot.recovery.cluster.ClientPause;
     description =
         "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys. --whole needs today's keys. See docs/recover.md.")
 final class RecoverCommand implements Callable<Integer> {
+  /** The command's own requests can exceed the cluster's rate limit quotas. */
+  private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
+
   private final CommandContext context;
 
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
@@ -127,7 +132,7 @@ final class RecoverCommand implements Callable<Integer> {
       throw new InvalidInputException(
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }
-    try (VaultClient vault = ClusterLogin.connect(context);
+    try (VaultClient vault = ClusterLogin.connect(context).with(RateLimitWait.upTo(QUOTA_WAIT));
         SnapshotUnsealer unsealer = snapshot.unsealer(context)) {
       SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));

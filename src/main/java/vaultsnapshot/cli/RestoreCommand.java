@@ -123,7 +123,8 @@ final class RestoreCommand implements Callable<Integer> {
           () ->
               new ProgressLine(context)
                   .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
-      Replacement plain = new PlainRestore(comparison, upload, snapshot.sizeBytes());
+      Replacement plain =
+          PlainRestore.prepare(comparison, upload, snapshot.sizeBytes(), unsealer.services());
       return askAndRestore(
           cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, plain));
     }
@@ -144,7 +145,7 @@ final class RestoreCommand implements Callable<Integer> {
   private boolean canRewriteWithKms(SnapshotUnsealer unsealer, ClusterComparison comparison) {
     return !newCluster
         && comparison.source() != ClusterComparison.Source.TARGET
-        && unsealer.opensWithoutAsking(comparison.origin().seal());
+        && unsealer.services().opens(comparison.origin().seal());
   }
 
   /** Asks for all keys before the questions whose answers appear on the screen. */

@@ -66,6 +66,7 @@ final class RestoreTexts {
                     target.node().version(),
                     target.addresses().size(),
                     target.node().raftAppliedIndex()))
+        + row("Kind", kind(plan))
         + row("Data now", target.contents().describe())
         + row(
             "Lost",
@@ -88,7 +89,7 @@ final class RestoreTexts {
             otherServer(comparison, replacement),
             sealable(plan))
         + report(replacement.report())
-        + row("Needed", needed(comparison), String.join("\n", plan.needs()));
+        + row("Needed", needed(comparison), oldVersion(plan), String.join("\n", plan.needs()));
   }
 
   /** Returns whole lines that name what won't work as before. */
@@ -122,6 +123,17 @@ final class RestoreTexts {
     String lines =
         Stream.of(texts).flatMap(String::lines).collect(Collectors.joining("\n" + " ".repeat(10)));
     return lines.isEmpty() ? "" : "%-10s%s\n".formatted(label, lines);
+  }
+
+  private static String kind(RestorePlan plan) {
+    return switch (plan.oldCluster()) {
+      case RUNS -> "A copy, because the snapshot's cluster still runs.";
+      case IS_GONE ->
+          plan.comparison().source() == ClusterComparison.Source.TARGET
+              ? ""
+              : "A move: this cluster takes over from the snapshot's cluster, which no longer runs.";
+      case UNKNOWN -> "";
+    };
   }
 
   private static String lost(ClusterComparison comparison, Replacement replacement) {
@@ -203,6 +215,13 @@ final class RestoreTexts {
     return comparison.newCluster() && comparison.origin().seal().isShamir()
         ? "The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison)
         : newSeal(comparison);
+  }
+
+  private static String oldVersion(RestorePlan plan) {
+    return plan.replacement() instanceof PlainRestore plain && plain.needsOldVersion()
+        ? "The seal's key in the snapshot's version (%s), or the cluster stays sealed after its next restart. The command couldn't check that this version still decrypts."
+            .formatted(Printable.line(plan.comparison().origin().seal().keyId()))
+        : "";
   }
 
   /** Returns how to change the nodes' seal, if they need another one. */

@@ -51,10 +51,14 @@ final class OtherSealsIT {
             cli(old, transit, "old")
                 .answer(List.of("yes"), "recover", "kv/db", "--snapshot", snapshot));
         assertThat(kv.read("db")).contains(SECRET);
+        tokenThatCantEncryptFailsInTheDryRun(unsealer, old, transit);
+        disabledKeyVersionIsNoticedBeforeTheRestore(unsealer, old, transit);
+        tokenThatCantRestoreFailsInTheDryRun(old, snapshot);
       }
       try (LocalCluster target = sealedBy(Product.OPENBAO, transit, "new")) {
         errorsFitTheSeal(target, transit, snapshot);
-        succeed(cli(target, transit, "old,new").run(restore(snapshot)));
+        assertThat(succeed(cli(target, transit, "old,new").run(restore(snapshot))).out())
+            .contains("Kind      A move");
         restart(target);
         assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
 
@@ -70,6 +74,61 @@ final class OtherSealsIT {
             .contains("has the seal 'transit'", "(transit seal): no connection");
       }
     }
+  }
+
+  private void tokenThatCantEncryptFailsInTheDryRun(
+      LocalCluster unsealer, LocalCluster cluster, Map<String, String> transit) {
+    cluster.admin().post("sys/auth/userpass", Json.of("type", "userpass"));
+    cluster.admin().post("auth/userpass/users/bob", Json.of("password", "secret"));
+    String snapshot = cluster.admin().snapshot(folder.resolve("bob.snap")).toString();
+    cluster.admin().delete("auth/userpass/users/bob");
+    String[] dryRun = {"recover", "auth/userpass/users/bob", "--snapshot", snapshot, "--dry-run"};
+    succeed(cli(cluster, transit, "old").run(dryRun));
+
+    Map<String, String> reader = new HashMap<>(transit);
+    reader.put(PREFIX + "TOKEN", token(unsealer, "team/seals/decrypt/*", "update"));
+    Result refused = cli(cluster, reader, "old").run(dryRun);
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("may update team/seals/encrypt/old");
+  }
+
+  /** The node would accept this snapshot, because its checksums have the key's new version. */
+  private void disabledKeyVersionIsNoticedBeforeTheRestore(
+      LocalCluster unsealer, LocalCluster cluster, Map<String, String> transit) {
+    String snapshot = cluster.admin().snapshot(folder.resolve("rotated.snap")).toString();
+    restart(cluster);
+    String[] dryRun = {"restore", snapshot, "--dry-run"};
+    assertThat(succeed(cli(cluster, transit, "old").run(dryRun)).out())
+        .doesNotContain("stays sealed");
+
+    unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 2));
+    Result refused = cli(cluster, transit, "old").run(restore(snapshot));
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("would stay sealed", "min_decryption_version");
+    assertThat(succeed(cli(cluster, Map.of(), "").run(dryRun)).out())
+        .contains("v1), or the cluster stays sealed");
+    unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 1));
+  }
+
+  private void tokenThatCantRestoreFailsInTheDryRun(LocalCluster cluster, String snapshot) {
+    Map<String, String> reader = Map.of("VAULT_TOKEN", token(cluster, "*", "read", "list"));
+    Result refused = cli(cluster, reader, "").run("restore", snapshot, "--dry-run");
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("Your token may not restore");
+  }
+
+  private static String token(LocalCluster cluster, String path, String... capabilities) {
+    new BaoSetup(cluster.admin())
+        .policy(
+            "limited",
+            "path \"%s\" { capabilities = [\"%s\"] }"
+                .formatted(path, String.join("\", \"", capabilities)));
+    return cluster
+        .admin()
+        .post("auth/token/create", Json.of("policies", List.of("limited")))
+        .auth()
+        .get("client_token")
+        .getAsString();
   }
 
   private void errorsFitTheSeal(LocalCluster target, Map<String, String> transit, String snapshot) {

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -194,6 +196,33 @@ final class OutsideNeedsIT {
       for (int i = 0; i < 2; i++) {
         assertThat(MountCheck.ofAll(session, false)).isEqualTo(new MountCheck(Map.of(), List.of()));
       }
+    }
+  }
+
+  @Test
+  void recoverWaitsForTheClustersOwnRateLimit() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(1)) {
+      BaoApi admin = cluster.admin();
+      admin.post("sys/mounts/slow", Json.of("type", "kv"));
+      admin.post("sys/auth/userpass", Json.of("type", "userpass"));
+      List<String> lost =
+          Stream.concat(
+                  IntStream.range(0, 8).mapToObj(i -> "slow/" + i),
+                  Stream.of("auth/userpass/users/ann"))
+              .toList();
+      lost.forEach(path -> admin.post(path, Json.of("password", "secret")));
+      String snapshot = admin.snapshot(folder.resolve("slow.snap")).toString();
+      lost.forEach(admin::delete);
+      admin.post("sys/quotas/rate-limit/all", Json.of("rate", 8));
+      List<String> answers = new ArrayList<>(keys(cluster));
+      answers.add("yes");
+
+      Result result =
+          run(cluster, answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
+
+      assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+      assertThat(result.out())
+          .contains("Recovered auth/userpass/users/ann.", "Recovered the other 8 entries.");
     }
   }
 

@@ -223,6 +223,27 @@ final class RecoverEnginesIT {
   }
 
   @Test
+  void roleComesBackAndNamesItsDeletedCa() {
+    api.post("sys/mounts/lone", json("{'type': 'pki'}"));
+    api.post(
+        "lone/root/generate/internal",
+        json("{'common_name': 'CA', 'issuer_name': 'root', 'key_type': 'ec'}"));
+    api.post("lone/roles/web", json("{'key_type': 'ec', 'allow_any_name': true}"));
+    String file = snapshot("lone");
+    api.delete("lone/root");
+    api.delete("lone/roles/web");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "lone/roles/web", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .containsSubsequence("until you recover lone/issuer/root", "[y/N]", "until you recover");
+
+    assertThat(recover(cli, "lone/", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out()).doesNotContain("roles/web");
+    api.post("lone/issue/web", json("{'common_name': 'web', 'ttl': '1h'}"));
+  }
+
+  @Test
   void folderBringsBackOrNamesEachOfItsItems() {
     api.post("sys/mounts/gaps", json("{'type': 'pki'}"));
     api.post(

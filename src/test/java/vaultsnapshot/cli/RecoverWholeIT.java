@@ -256,6 +256,11 @@ final class RecoverWholeIT {
     assertThat(colleague.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
     assertOwnLimits();
 
+    assertThat(colleague.run(keys(), "diff", paused)).as(colleague::err).isZero();
+    assertThat(colleague.out() + colleague.err())
+        .contains("so rate limit quotas aren't compared")
+        .doesNotContain("sys/quotas");
+
     assertThat(colleague.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
         .as(colleague::err)
         .isZero();

@@ -214,9 +214,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
     return opened;
   }
 
-  /** Returns whether the user's credentials open snapshots with this seal. */
-  public boolean opensWithoutAsking(Seal seal) {
-    return services.opens(seal);
+  public SealServices services() {
+    return services;
   }
 
   /** The name comes from the archive, so the user must check that it's the cluster's key. */

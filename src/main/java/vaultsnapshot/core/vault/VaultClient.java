@@ -15,6 +15,7 @@ import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
 import vaultsnapshot.core.vault.discovery.LeaderStatus;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
 import vaultsnapshot.core.vault.http.HttpTransport;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.TrustedHosts;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -27,8 +28,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
 /**
  * Calls the HTTP API of Vault and OpenBao.
  *
- * <p>Every call sends its request once and ends at the client's deadline. Only the calls of {@link
- * #data} have their own time limits.
+ * <p>Every call sends its request once, unless it may wait for a rate limit, and ends at the
+ * client's deadline. Only the calls of {@link #data} have their own time limits.
  *
  * <p>Use one client for each run, on one thread. Only {@link SnapshotDownload#abort} may be called
  * from other threads, and {@link #data} returns calls for several threads.
@@ -50,7 +51,11 @@ public final class VaultClient implements AutoCloseable {
   public VaultClient(
       VaultSettings settings, Function<Login.Aws, JsonObject> awsSigner, Instant deadline) {
     this(
-        new RequestSender(new HttpTransport(settings), new TrustedHosts(settings), deadline),
+        new RequestSender(
+            new HttpTransport(settings),
+            new TrustedHosts(settings),
+            deadline,
+            RateLimitWait.none()),
         awsSigner);
   }
 
@@ -62,6 +67,11 @@ public final class VaultClient implements AutoCloseable {
   /** Returns the same client with another deadline. Closing either of them closes both. */
   public VaultClient until(Instant deadline) {
     return new VaultClient(sender.until(deadline), awsSigner);
+  }
+
+  /** Returns the same client with another wait for rate limit quotas. A new one doesn't wait. */
+  public VaultClient with(RateLimitWait wait) {
+    return new VaultClient(sender.with(wait), awsSigner);
   }
 
   /** Returns the configured addresses. */

@@ -19,6 +19,7 @@ import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -39,6 +40,10 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   /** Returns the same session with a deadline after this time. */
   public VaultSession within(Duration limit) {
     return until(Instant.now().plus(limit));
+  }
+
+  public VaultSession with(RateLimitWait wait) {
+    return new VaultSession(vault.with(wait), node, token);
   }
 
   /** Returns the same session at another node, which has become active since. */

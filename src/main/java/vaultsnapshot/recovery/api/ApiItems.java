@@ -45,7 +45,10 @@ public interface ApiItems {
                   products.run(),
                   snapshot.entries(engine, CertificateAuthorities.ENTRIES),
                   engine.path(),
-                  live);
+                  live,
+                  path ->
+                      request.selections().stream()
+                          .anyMatch(each -> each.contains(new Selection(path, path))));
       case "identity", "ns_identity" ->
           (selection, _) -> Identities.of(request, snapshot, engine, selection);
       case "system", "ns_system" ->

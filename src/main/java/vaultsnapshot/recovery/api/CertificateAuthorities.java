@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -39,6 +40,7 @@ final class CertificateAuthorities implements ApiItems {
   private final Map<String, JsonObject> entries;
   private final String engine;
   private final LiveEngine live;
+  private final Predicate<String> isSelected;
 
   /** The snapshot's issuers by their IDs. */
   private final Map<String, StoredIssuer> issuers = new TreeMap<>();
@@ -55,19 +57,22 @@ final class CertificateAuthorities implements ApiItems {
   /**
    * @param entries those of the snapshot that match {@link #ENTRIES}
    * @param engine the engine's path in the snapshot
+   * @param isSelected whether the user has asked for the item with this path
    */
   CertificateAuthorities(
       DataApi api,
       Products products,
       Map<String, JsonObject> entries,
       String engine,
-      LiveEngine live)
+      LiveEngine live,
+      Predicate<String> isSelected)
       throws IOException, InterruptedException {
     this.api = api;
     this.products = products;
     this.entries = entries;
     this.engine = engine;
     this.live = live;
+    this.isSelected = isSelected;
     for (Map.Entry<String, JsonObject> entry : entries("config/issuer/").entrySet()) {
       issuers.put(
           entry.getKey(),
@@ -155,7 +160,8 @@ final class CertificateAuthorities implements ApiItems {
                   engine + "roles/" + role.getKey(),
                   target -> compareRole(target, wanted),
                   target -> writeRole(target, wanted))
-              .losing(() -> products.lostOptions(ProductOptions.PKI_ROLE, role.getValue())));
+              .losing(() -> products.lostOptions(ProductOptions.PKI_ROLE, role.getValue()))
+              .losing(() -> lostCa(text(wanted, "issuer_ref"))));
     }
   }
 
@@ -231,9 +237,49 @@ final class CertificateAuthorities implements ApiItems {
 
   private Difference compareRole(String target, JsonObject role)
       throws IOException, InterruptedException {
-    return api.read(target)
-        .map(present -> Difference.ofSettings(withLiveIssuer(role), present))
+    Optional<JsonObject> present = api.read(target);
+    // 0 leaves the choice to Vault, which shows it as 256 while the role has no CA.
+    if (Json.wholeNumber(role, "signature_bits").equals(Optional.of(0L))) {
+      present.ifPresent(shown ->
+          shown.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0)));
+    }
+    return present
+        .map(shown -> Difference.ofSettings(withLiveIssuer(role), shown))
         .orElse(Difference.MISSING);
+  }
+
+  /**
+   * Vault accepts a role whatever its CA's name means today. Another default is no loss, because
+   * such roles are meant to follow it.
+   */
+  private List<String> lostCa(String reference) {
+    boolean byDefault = reference.equals("default");
+    Optional<StoredIssuer> old =
+        byDefault
+            ? Optional.ofNullable(issuers.get(text(issuersConfig(), "default")))
+                .filter(_ -> hasNoDefault)
+            : issuers.values().stream()
+                .filter(issuer -> issuer.name().equals(Optional.of(reference)))
+                .findFirst();
+    if (old.isEmpty()) {
+      return List.of();
+    }
+    if (!byDefault && hasNamesake(old.get())) {
+      return List.of(
+          "its CA: the name %s belongs to another CA now, which signs for this role"
+              .formatted(reference));
+    }
+    return isSelected.test(pathOf(old.get())) || liveId(old.get().id()).isPresent()
+        ? List.of()
+        : List.of("its CA, so it can't issue until you recover " + pathOf(old.get()));
+  }
+
+  private boolean hasNamesake(StoredIssuer issuer) {
+    return issuer.name().isPresent()
+        && liveIssuers.entrySet().stream()
+            .anyMatch(other ->
+                Json.text(other.getValue(), "issuer_name").equals(issuer.name())
+                    && !other.getKey().equals(issuer.certificate()));
   }
 
   private void writeRole(String target, JsonObject role) throws IOException, InterruptedException {
@@ -256,14 +302,10 @@ final class CertificateAuthorities implements ApiItems {
 
   /** The same certificate without its key can't issue certificates, so the key is missing. */
   private Difference compareIssuer(StoredIssuer issuer, Optional<JsonObject> key) {
-    if (issuer.name().isPresent()
-        && liveIssuers.entrySet().stream()
-            .anyMatch(other ->
-                Json.text(other.getValue(), "issuer_name").equals(issuer.name())
-                    && !other.getKey().equals(issuer.certificate()))) {
+    if (hasNamesake(issuer)) {
       return Difference.because(
           "Vault has another CA with this name. Rename that one first: vault patch %s issuer_name=NEW_NAME"
-              .formatted(api.arguments(live.path() + "issuer/" + issuer.name().get())));
+              .formatted(api.arguments(live.path() + "issuer/" + issuer.name().orElseThrow())));
     }
     JsonObject present = liveIssuers.get(issuer.certificate());
     if (present == null) {

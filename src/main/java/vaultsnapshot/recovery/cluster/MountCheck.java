@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.cluster;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
@@ -26,13 +26,11 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
-  private interface Request<T> {
-    T run() throws VaultException, InterruptedException;
-  }
-
   /** Asks each mount in each namespace. */
-  public static MountCheck ofAll(VaultSession cluster, boolean openBao)
+  public static MountCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
+    // So many requests at once can exceed a rate limit quota that the snapshot has brought.
+    VaultSession cluster = session.with(RateLimitWait.upTo(ANSWER_LIMIT));
     List<String> namespaces = new ArrayList<>(List.of(""));
     try {
       namespaces.addAll(openBao ? cluster.data("").scan("sys/namespaces") : List.of());
@@ -45,7 +43,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       for (String namespace : namespaces) {
         DataApi api = cluster.data(namespace.replaceFirst("/$", "")).within(ANSWER_LIMIT);
         try {
-          for (String path : afterRateLimit(() -> mounts(api))) {
+          for (String path : mounts(api)) {
             calls.add(
                 () -> findError(api, path).ifPresent(error -> silent.put(namespace + path, error)));
           }
@@ -62,29 +60,10 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
    */
   public static Optional<String> findError(DataApi api, String path) throws InterruptedException {
     try {
-      return afterRateLimit(() -> {
-        api.requireHelp(path);
-        return Optional.empty();
-      });
+      api.requireHelp(path);
+      return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(failure.getMessage());
-    }
-  }
-
-  /** A request that a rate limit quota refuses shows nothing about the mount. */
-  private static <T> T afterRateLimit(Request<T> request)
-      throws VaultException, InterruptedException {
-    Instant deadline = Instant.now().plus(ANSWER_LIMIT);
-    while (true) {
-      try {
-        return request.run();
-      } catch (VaultException failure) {
-        if (!failure.getMessage().contains("rate limit quota exceeded")
-            || Instant.now().isAfter(deadline)) {
-          throw failure;
-        }
-        Thread.sleep(Duration.ofMillis(250));
-      }
     }
   }
 

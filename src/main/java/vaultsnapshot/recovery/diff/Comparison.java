@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.format.Keyring;
 import vaultsnapshot.recovery.items.ItemTable;
 import vaultsnapshot.recovery.items.RecordName;
@@ -21,6 +22,7 @@ import vaultsnapshot.recovery.items.RecordType.Form;
 /** Reads two snapshots side by side, and decides what each differing record is. */
 final class Comparison {
   static final String SECRET_IDS = "secret IDs";
+  private static final String QUOTAS = "sys/quotas/";
 
   private final Side before;
   private final Side after;
@@ -30,6 +32,7 @@ final class Comparison {
   private final Map<String, Long> lockedNamespaces = new HashMap<>();
   private final List<String> coreRecords = new ArrayList<>();
   private boolean rekeyed;
+  private boolean paused;
 
   Comparison(Side before, Side after, Scope scope) {
     this.before = before;
@@ -77,7 +80,13 @@ final class Comparison {
     RecordName name = side.name();
     Form form = name.type().form();
     Side other = side.equals(before) ? after : before;
-    if (form == Form.NOISE) {
+    // The settings stand before the quotas themselves.
+    if (name.key().equals(QUOTAS + "config")) {
+      paused = isPaused(side) || (inBoth && isPaused(other));
+    }
+    if (paused && name.key().startsWith(QUOTAS)) {
+      countNoise("the pause");
+    } else if (form == Form.NOISE) {
       countNoise(name.type().path());
     } else if (form == Form.LOCKED || (inBoth && after.name().type().form() == Form.LOCKED)) {
       lockedNamespaces.merge(name.namespace(), 1L, Long::sum);
@@ -91,6 +100,10 @@ final class Comparison {
     } else {
       compareContent(name, side, inBoth);
     }
+  }
+
+  private static boolean isPaused(Side side) throws IOException {
+    return Json.object(new String(side.content(), UTF_8)).filter(ClientPause::isIn).isPresent();
   }
 
   private void compareContent(RecordName name, Side side, boolean inBoth) throws IOException {
@@ -162,6 +175,7 @@ final class Comparison {
         otherCluster,
         rekeyed && !otherCluster,
         newestTerm(before) != newestTerm(after) && !otherCluster,
+        paused,
         coreRecords);
   }
 

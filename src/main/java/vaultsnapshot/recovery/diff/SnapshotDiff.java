@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.contents.OpenSnapshot;
  * @param noise the numbers of differing records that people wouldn't miss, by their kinds
  * @param rekeyed whether the unseal keys, the recovery keys or the seal changed
  * @param rotated whether the cluster got a new key for its data
+ * @param paused whether one was taken in the pause of {@code recover}, which changes the quotas
  * @param coreRecords other differing records that describe the cluster itself
  */
 public record SnapshotDiff(
@@ -26,6 +27,7 @@ public record SnapshotDiff(
     boolean otherCluster,
     boolean rekeyed,
     boolean rotated,
+    boolean paused,
     List<String> coreRecords) {
 
   /** Compares two snapshots. Memory grows with their differences, not with their size. */

@@ -40,6 +40,8 @@ public record PausePlan(
             older,
             mounts,
             items.stream().flatMap(item -> item.records().stream()).toList());
+    // A token for a transit seal may be allowed only to decrypt.
+    cluster.snapshot().seal(new byte[1]);
     RestoredMount.requirePlugins(
         cluster.target().plugins(), mounts.stream().map(LostMount::mount).toList());
     return new PausePlan(

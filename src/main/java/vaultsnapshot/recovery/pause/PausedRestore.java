@@ -18,6 +18,7 @@ import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.RateLimits;
@@ -50,7 +51,11 @@ public final class PausedRestore {
    */
   private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
 
+  private final VaultSession beforePause;
+
+  /** Never waits for a rate limit, which would be the pause itself. */
   private final VaultSession cluster;
+
   private final PausePlan plan;
   private final PauseListener listener;
   private final Polling time;
@@ -76,7 +81,8 @@ public final class PausedRestore {
   public record Options(String user, Path backup, Path temporaryFolder, boolean mayLoseWrites) {}
 
   public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
-    this.cluster = cluster;
+    this.beforePause = cluster;
+    this.cluster = cluster.with(RateLimitWait.none());
     this.plan = plan;
     this.listener = listener;
     this.time = time;
@@ -120,10 +126,10 @@ public final class PausedRestore {
   /** Time has passed while the user read the plan. */
   private void checkCluster() throws IOException, InterruptedException {
     // Clients needn't be paused to find a request that never ends.
-    new RunningRequests(cluster, time).awaitEnd(listener::waitsFor);
-    ClientPause.requireNone(cluster.data(""));
-    ClientPause.checkToken(cluster, plan.cluster().limits());
-    if (!RateLimits.read(cluster.data("")).equals(plan.cluster().limits())) {
+    new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
+    ClientPause.requireNone(beforePause.data(""));
+    ClientPause.checkToken(beforePause, plan.cluster().limits());
+    if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
       throw new ExplainedException(
           "The rate limits have changed since you started. Run the command again.");
     }

@@ -3,9 +3,11 @@ package vaultsnapshot.recovery.restore;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
@@ -35,6 +37,8 @@ public record RestorePlan(
       OldCluster oldCluster,
       Replacement replacement)
       throws IOException, InterruptedException {
+    requirePermission(
+        cluster, "sys/storage/raft/snapshot" + (comparison.newCluster() ? "-force" : ""));
     // The namespaces of another cluster's snapshot arrive sealed, and unsealing loads their
     // children.
     List<SealableNamespace> sealable =
@@ -46,6 +50,17 @@ public record RestorePlan(
             ? replacement.report().needs()
             : needsOfSealed(cluster, comparison);
     return new RestorePlan(comparison, oldCluster, replacement, needs, sealable);
+  }
+
+  /** Otherwise, a dry run would pass. A token without the policy "default" can't ask. */
+  private static void requirePermission(VaultSession cluster, String path)
+      throws IOException, InterruptedException {
+    Optional<List<String>> granted = Task.unlessRefused(() -> cluster.capabilities(path));
+    if (granted.isPresent() && Collections.disjoint(granted.get(), List.of("root", "update"))) {
+      throw new ExplainedException(
+          "Your token may not restore. The cluster was not changed. Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }"
+              .formatted(path));
+    }
   }
 
   /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */

@@ -62,6 +62,18 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
     return isShamir() ? rootKey.equals(other.rootKey) : hasKeyOf(other);
   }
 
+  /**
+   * Returns whether the same key encrypted the root key of {@code other} in another version. That
+   * version can be disabled by now.
+   */
+  public boolean hasOtherVersionThan(Seal other) {
+    // The ID of an AWS key has no version, but differs between its replicas.
+    return !hasEnteredKeys()
+        && !keyId.startsWith("arn:")
+        && hasKeyOf(other)
+        && !keyId.equals(other.keyId);
+  }
+
   /** Returns whether a cluster with the seal {@code other} unseals with the same external key. */
   public boolean hasKeyOf(Seal other) {
     return type.equals(other.type) && stableKeyId().equals(other.stableKeyId());

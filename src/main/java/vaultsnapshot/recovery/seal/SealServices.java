@@ -2,8 +2,10 @@ package vaultsnapshot.recovery.seal;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.Failures;
 
 /**
  * Decrypts with the keys that are outside a cluster: in a transit engine or a {@link KeyService}.
@@ -33,10 +35,18 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
 
   /** Returns whether the user's credentials can decrypt snapshots with this seal. */
   public boolean opens(Seal seal) {
+    return !seal.keyId().isEmpty() && whyNotOpened(seal).isEmpty();
+  }
+
+  /** Returns why the user's credentials don't decrypt the root key that this seal has encrypted. */
+  public Optional<String> whyNotOpened(Seal seal) {
+    SealKeyUnwrapper key = of(seal);
     try {
-      return !seal.keyId().isEmpty() && new SealedMessage(seal.rootKeyBytes()).isOpenedBy(of(seal));
+      return new SealedMessage(seal.rootKeyBytes()).isOpenedBy(key)
+          ? Optional.empty()
+          : Optional.of(key.wrongKeyAdvice());
     } catch (IOException denied) {
-      return false;
+      return Optional.of(Failures.message(denied));
     }
   }
 

@@ -53,7 +53,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return "This isn't its key. Set %sKEY_NAME to the key that its cluster had when the snapshot was taken. Separate several with commas."
+    return "This isn't its key. Set %sKEY_NAME to the seal's key_name. If a snapshot and a running cluster have different keys, name both: OLD,NEW."
         .formatted(PREFIX);
   }
 
@@ -115,14 +115,15 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
         .flatMap(json -> Json.object(json, "data"))
         .flatMap(data -> Json.line(data, name))
         .filter(text -> text.matches("(vault:v\\d+:)?[A-Za-z0-9+/]+={0,2}"))
-        .orElseThrow(() ->
-            new UnavailableKeyException(
-                response
-                    .failure(
-                        "Check that this server is unsealed and has the key, and that %sTOKEN may update %s."
-                            .formatted(
-                                PREFIX, response.request().path().substring("/v1/".length())))
-                    .getMessage()));
+        .orElseThrow(
+            () -> new UnavailableKeyException(response.failure(advice(response)).getMessage()));
+  }
+
+  private static String advice(VaultResponse response) {
+    return response.body().contains("too old")
+        ? "This needs an old version of the key. Lower the key's min_decryption_version."
+        : "Check that this server is unsealed and has the key, and that %sTOKEN may update %s."
+            .formatted(PREFIX, response.request().path().substring("/v1/".length()));
   }
 
   /** Never falls back to VAULT_ADDR or VAULT_TOKEN, which belong to another server. */

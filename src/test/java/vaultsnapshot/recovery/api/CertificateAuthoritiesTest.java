@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -19,6 +23,7 @@ import vaultsnapshot.support.fakes.SimulatedCluster;
 final class CertificateAuthoritiesTest {
   @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
   private final Map<String, JsonObject> entries = new TreeMap<>();
+  private final Set<String> selected = new HashSet<>();
 
   @Test
   void unknownFieldsAndValuesAreNamed() throws Exception {
@@ -50,6 +55,30 @@ final class CertificateAuthoritiesTest {
     assertThatThrownBy(() -> items().get("pki/roles/web").write().accept("pki/roles/web"))
         .hasMessageContaining("CA is missing");
     assertThat(vault.data()).doesNotContainKey("pki/roles/web");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"root", "default"})
+  void roleNamesItsMissingCaUnlessThatComesBackToo(String reference) throws Exception {
+    issuer("a", "name", "root");
+    entries.put("config/issuers", Json.of("default", "a"));
+    entries.put("role/web", Json.of("issuer", reference));
+    assertThat(compare("pki/roles/web").lost())
+        .containsExactly("its CA, so it can't issue until you recover pki/issuer/root");
+    selected.add("pki/issuer/root");
+    assertThat(compare("pki/roles/web").lost()).isEmpty();
+  }
+
+  @Test
+  void roleSaysIfAnotherCaSignsForIt() throws Exception {
+    issuer("a", "name", "root");
+    selected.add("pki/issuer/root");
+    entries.put("role/web", Json.of("issuer", "root"));
+    live("issuer_name", "root", "certificate", "other");
+    assertThat(compare("pki/roles/web").lost())
+        .singleElement()
+        .asString()
+        .contains("another CA now");
   }
 
   @Test
@@ -100,7 +129,8 @@ final class CertificateAuthoritiesTest {
             new Products(true, true),
             entries,
             "pki/",
-            new LiveEngine("pki/", "pki", Json.of(), Optional.of("uuid")))
+            new LiveEngine("pki/", "pki", Json.of(), Optional.of("uuid")),
+            selected::contains)
         .read(item -> items.put(item.path(), item));
     return items;
   }

@@ -20,7 +20,11 @@ import vaultsnapshot.core.tasks.BoundedCall;
  *
  * @param deadline when all requests end
  */
-public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, Instant deadline) {
+public record RequestSender(
+    HttpTransport transport,
+    TrustedHosts trustedHosts,
+    Instant deadline,
+    RateLimitWait rateLimitWait) {
   private static final int MAX_ADDRESSES = 4;
 
   public VaultSettings settings() {
@@ -29,7 +33,11 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
 
   /** Returns the same sender with another deadline. */
   public RequestSender until(Instant other) {
-    return new RequestSender(transport, trustedHosts, other);
+    return new RequestSender(transport, trustedHosts, other, rateLimitWait);
+  }
+
+  public RequestSender with(RateLimitWait other) {
+    return new RequestSender(transport, trustedHosts, deadline, other);
   }
 
   /** Reads a response on the thread that sent the request. */
@@ -79,6 +87,30 @@ public record RequestSender(HttpTransport transport, TrustedHosts trustedHosts, 
    * @param reader must close the response or return it, unless it throws
    */
   public <T> T send(URI first, VaultRequest request, Reader<T> reader)
+      throws VaultException, InterruptedException {
+    Instant firstTry = Instant.now();
+    // In sys/health, 429 means that the node is a standby.
+    boolean isHealth =
+        request.operation() == VaultOperation.HEALTH
+            || request.operation() == VaultOperation.PRODUCT;
+    Reader<Optional<T>> unlessLimited =
+        response -> {
+          if (response.status() == 429 && !isHealth && rateLimitWait.repeats(firstTry, deadline)) {
+            response.close();
+            return Optional.empty();
+          }
+          return Optional.of(reader.read(response));
+        };
+    while (true) {
+      Optional<T> value = followRedirects(first, request, unlessLimited);
+      if (value.isPresent()) {
+        return value.get();
+      }
+      Thread.sleep(RateLimitWait.PAUSE);
+    }
+  }
+
+  private <T> T followRedirects(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
     Set<URI> visited = new LinkedHashSet<>();
     URI address = first;

@@ -111,7 +111,8 @@ public record VaultResponse(
   /** Vault writes lists in several lines. Control characters could manipulate a terminal. */
   private static String inOneLine(String error) {
     return error
-        .replaceFirst("^\\d+ errors? occurred:", "")
+        // A secret such as "1" is redacted in this count too.
+        .replaceFirst("^(\\d|\\(redacted\\))+ errors? occurred:", "")
         .replaceAll("\\*|[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ")
         .replaceAll(" {2,}", ", ")
         .replaceAll("^[, ]+|[, ]+$", "");

@@ -186,6 +186,14 @@ final class LoginApiTest {
   }
 
   @Test
+  void secretThatEqualsTheNumberOfErrorsDoesntGarbleTheMessage() {
+    Login login = new Login.AppRole("approle", "role", Optional.of(new Secret("1")));
+    node.answer(APPROLE, error(403, "1 error occurred:\\n\\t* permission denied\\n\\n"));
+    assertThatThrownBy(() -> client.login(activeNode(node.address()), login))
+        .hasMessageContaining(": 'permission denied'");
+  }
+
+  @Test
   void awsSignatureInVaultErrorIsRedacted() {
     node.answer("/v1/auth/aws/login", error(400, "bad e30= here"));
     Login aws = new Login.Aws("aws", Optional.of("backup"), Optional.empty(), Optional.empty());
