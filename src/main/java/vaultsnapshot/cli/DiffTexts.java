@@ -182,7 +182,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json) {
     }
     if (diff.paused()) {
       notes.add(
-          "A snapshot was taken while 'recover' had paused the clients, so rate limit quotas aren't compared.");
+          "One of the snapshots dates from a pause of 'recover'. A pause changes rate limit quotas, so they aren't compared.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(

@@ -53,7 +53,9 @@ record KvCommand(CommandContext context) {
     if (path.endsWith(".snap")
         && snapshot.argument().equals(SnapshotSelector.NEWEST)
         && SnapshotFile.find(path).isPresent()) {
-      context.note("PATH is a folder of secrets. To read that file, put --snapshot before it.");
+      context.note(
+          "'kv list' expects a path in Vault. To read that file, type: --snapshot "
+              + Printable.shellWord(path));
     }
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
@@ -102,7 +104,7 @@ record KvCommand(CommandContext context) {
               names = "--field",
               paramLabel = "NAME",
               description =
-                  "Print only this field's value, in any format as plain text and with a line break after it.")
+                  "Print only this field's value as plain text, followed by a line break. Ignores --format.")
           Optional<String> field,
       @Option(
               names = "--format",
@@ -116,7 +118,7 @@ record KvCommand(CommandContext context) {
       KvSecret secret = read(secrets(opened), path, version);
       if (secret.isDeleted()) {
         context.note(
-            "This version was deleted when the snapshot was taken, but its data is still there.");
+            "This version was deleted before the snapshot was taken. The snapshot still contains its data.");
       }
       if (field.isPresent()) {
         printField(secret, field.get());

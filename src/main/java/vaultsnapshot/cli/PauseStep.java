@@ -26,8 +26,7 @@ final class PauseStep {
   @Option(
       names = "--confirm",
       paramLabel = "HOST",
-      description =
-          "Confirm the pause with the cluster's host name. Other writes still need your yes.")
+      description = "Confirm only the pause, with the host name.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(

@@ -218,9 +218,11 @@ final class RestoreTexts {
   }
 
   private static String oldVersion(RestorePlan plan) {
-    return plan.replacement() instanceof PlainRestore plain && plain.needsOldVersion()
-        ? "The seal's key in the snapshot's version (%s), or the cluster stays sealed after its next restart. The command couldn't check that this version still decrypts."
-            .formatted(Printable.line(plan.comparison().origin().seal().keyId()))
+    return plan.replacement() instanceof PlainRestore plain && plain.oldVersionFailure().isPresent()
+        ? "The old version '%s' of the seal's key must still decrypt. Otherwise, the cluster stays sealed after its next restart.\nCheck that before you confirm, because the command's own check failed: %s"
+            .formatted(
+                Printable.line(plan.comparison().origin().seal().keyId()),
+                Printable.line(plain.oldVersionFailure().get()))
         : "";
   }
 

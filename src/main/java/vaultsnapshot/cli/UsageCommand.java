@@ -7,8 +7,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -29,8 +27,7 @@ final class UsageCommand implements Callable<Integer> {
 
   private final CommandContext context;
 
-  @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
-  private String argument = SnapshotSelector.NEWEST;
+  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
 
   @Option(
       names = "--without-keys",
@@ -43,14 +40,9 @@ final class UsageCommand implements Callable<Integer> {
     this.context = context;
   }
 
-  @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
-  void setSnapshot(String snapshot) {
-    argument = snapshot;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument);
+    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
         StagedFile scratch = StagedFile.createIn(context.temporaryFolder())) {
       StorageUsage usage = read(file.read(), scratch);
       print("ENGINES AND LOGIN METHODS", usage.parts());

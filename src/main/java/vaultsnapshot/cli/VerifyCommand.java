@@ -9,7 +9,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
@@ -46,8 +45,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   private final CommandContext context;
 
-  @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
-  private String argument = SnapshotSelector.NEWEST;
+  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
 
   @Option(
       names = "--since",
@@ -81,11 +79,6 @@ final class VerifyCommand implements Callable<Integer> {
     this.context = context;
   }
 
-  @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
-  void setSnapshot(String snapshot) {
-    argument = snapshot;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (decrypt) {
@@ -100,8 +93,8 @@ final class VerifyCommand implements Callable<Integer> {
       throw new InvalidInputException("--without-kms and --spare-key", "need --decrypt");
     }
     boolean hasNoReceipt =
-        SnapshotFile.find(argument).isPresent()
-            || CatalogConnection.foreignKey(argument).isPresent();
+        SnapshotFile.find(chosen.value()).isPresent()
+            || CatalogConnection.foreignKey(chosen.value()).isPresent();
     VerificationReport report =
         new VerificationReport(hasNoReceipt ? List.of(print(verifyAlone())) : verifyStored());
     if (json) {
@@ -111,7 +104,7 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private Finding verifyAlone() throws IOException, InterruptedException {
-    SelectedSnapshot selected = SnapshotSelector.select(context, argument);
+    SelectedSnapshot selected = SnapshotSelector.select(context, chosen.value());
     try (selected) {
       VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
       return new Finding(
@@ -123,7 +116,7 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private List<Finding> verifyStored() throws IOException, InterruptedException {
-    try (CatalogConnection store = CatalogConnection.openFor(context, argument)) {
+    try (CatalogConnection store = CatalogConnection.openFor(context, chosen.value())) {
       List<Finding> findings = new ArrayList<>();
       List<SnapshotName> selected = select(store);
       for (SnapshotName name : findDeleted(store, selected)) {
@@ -139,7 +132,7 @@ final class VerifyCommand implements Callable<Integer> {
   private int decrypt() throws IOException, InterruptedException {
 
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
-        TemporarySnapshot file = TemporarySnapshot.fetch(context, argument);
+        TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
         OpenSnapshot opened =
             withoutKms
                 ? unsealer.unsealWithSpareKey(file.read())
@@ -152,7 +145,7 @@ final class VerifyCommand implements Callable<Integer> {
   private List<SnapshotName> select(CatalogConnection store)
       throws IOException, InterruptedException {
     if (!all && since.isEmpty()) {
-      return List.of(SnapshotSelector.name(context, store, argument));
+      return List.of(SnapshotSelector.name(context, store, chosen.value()));
     }
     List<ListedSnapshot> listed =
         store.catalog().since(since.orElse(Instant.MIN), store.catalog().list());
@@ -166,7 +159,8 @@ final class VerifyCommand implements Callable<Integer> {
   private List<SnapshotName> findDeleted(CatalogConnection store, List<SnapshotName> selected)
       throws IOException, InterruptedException {
     boolean several = all || since.isPresent();
-    Optional<Instant> until = several ? Optional.of(Instant.MAX) : SnapshotSelector.until(argument);
+    Optional<Instant> until =
+        several ? Optional.of(Instant.MAX) : SnapshotSelector.until(chosen.value());
     if (until.isEmpty()) {
       return List.of();
     }

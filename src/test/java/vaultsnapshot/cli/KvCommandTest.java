@@ -95,7 +95,7 @@ final class KvCommandTest {
   @Test
   void snapshotInThePlaceOfThePathIsNamed() {
     assertThat(cli.run(KEYS, "kv", "list", FILE)).isEqualTo(ExitCode.USAGE);
-    assertThat(cli.err()).contains("put --snapshot before it");
+    assertThat(cli.err()).contains("type: --snapshot " + FILE);
   }
 
   /** Each write takes time, so that a million secrets took more than a minute. */

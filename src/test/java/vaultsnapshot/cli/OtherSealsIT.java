@@ -106,7 +106,7 @@ final class OtherSealsIT {
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err()).contains("would stay sealed", "min_decryption_version");
     assertThat(succeed(cli(cluster, Map.of(), "").run(dryRun)).out())
-        .contains("v1), or the cluster stays sealed");
+        .contains("v1' of the seal's key must still decrypt", PREFIX + "ADDR isn't set");
     unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 1));
   }
 
@@ -135,7 +135,10 @@ final class OtherSealsIT {
     Result wrongKey = cli(target, transit, "new").run("verify", snapshot, "--decrypt");
     assertThat(wrongKey.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(wrongKey.err())
-        .contains(snapshot + " has the seal 'transit'", "This isn't its key", PREFIX + "KEY_NAME");
+        .contains(
+            snapshot + " has the seal 'transit'",
+            "This transit key isn't the right one",
+            PREFIX + "KEY_NAME");
 
     Map<String, String> denied = new HashMap<>(transit);
     denied.put(PREFIX + "TOKEN", "expired-token");

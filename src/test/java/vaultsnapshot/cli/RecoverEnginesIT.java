@@ -234,9 +234,13 @@ final class RecoverEnginesIT {
     api.delete("lone/roles/web");
     TestCommandLine cli = new TestCommandLine(variables());
 
+    recover(cli, "lone/", file, "no", "--exclude", "lone/issuer/root");
+    assertThat(cli.out()).contains("until you also recover lone/issuer/root");
+
     assertThat(recover(cli, "lone/roles/web", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out())
-        .containsSubsequence("until you recover lone/issuer/root", "[y/N]", "until you recover");
+        .containsSubsequence(
+            "until you also recover lone/issuer/root", "[y/N]", "until you also recover");
 
     assertThat(recover(cli, "lone/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out()).doesNotContain("roles/web");

@@ -6,6 +6,8 @@ import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
 
 final class UsageCommandTest {
@@ -23,6 +25,15 @@ final class UsageCommandTest {
         .contains("0.0       11  pki/ (pki)", "0.0        2  plain/child/kv/in/")
         .contains("0.0        1  auth/userpass/login/u/")
         .anyMatch(line -> line.endsWith("own/settings of the cluster"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"usage", "verify"})
+  void secondSnapshotIsNotIgnored(String command) {
+    String file = OpenableSnapshots.file("snapshot.snap").toString();
+    assertThat(cli.run(List.of(), command, "other.snap", "--snapshot", file))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err()).contains("Name only one");
   }
 
   @Test

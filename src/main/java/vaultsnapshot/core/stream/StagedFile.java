@@ -38,9 +38,6 @@ public final class StagedFile extends OutputStream {
   /** Asking for the free space takes longer than a small write. */
   private static final long MAX_UNCHECKED_BYTES = RESERVE_BYTES / 2;
 
-  private static final String ADVICE =
-      "Set TMPDIR to another folder. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream";
-
   private final Path directory;
   private final LongSupplier freeSpace;
   private final FileChannel channel;
@@ -76,7 +73,9 @@ public final class StagedFile extends OutputStream {
 
   private static ExplainedException notWritable(Path directory, String reason, IOException cause) {
     return new ExplainedException(
-        "Can't write a temporary file in %s: %s. %s".formatted(directory, reason, ADVICE), cause);
+        "Can't write a temporary file in %s: %s. Set TMPDIR to another folder"
+            .formatted(directory, reason),
+        cause);
   }
 
   @Override
@@ -117,8 +116,8 @@ public final class StagedFile extends OutputStream {
     long usable = freeSpace.getAsLong();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. %s"
-              .formatted(directory, needed, usable, ADVICE));
+          "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another folder. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
+              .formatted(directory, needed, usable));
     }
     allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }

@@ -46,9 +46,7 @@ public interface ApiItems {
                   snapshot.entries(engine, CertificateAuthorities.ENTRIES),
                   engine.path(),
                   live,
-                  path ->
-                      request.selections().stream()
-                          .anyMatch(each -> each.contains(new Selection(path, path))));
+                  request::selects);
       case "identity", "ns_identity" ->
           (selection, _) -> Identities.of(request, snapshot, engine, selection);
       case "system", "ns_system" ->

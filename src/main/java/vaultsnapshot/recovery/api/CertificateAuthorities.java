@@ -266,12 +266,14 @@ final class CertificateAuthorities implements ApiItems {
     }
     if (!byDefault && hasNamesake(old.get())) {
       return List.of(
-          "its CA: the name %s belongs to another CA now, which signs for this role"
+          "its CA. Another CA now has the name %s, and will sign this role's certificates. To avoid that, rename that CA and recover the old one"
               .formatted(reference));
     }
     return isSelected.test(pathOf(old.get())) || liveId(old.get().id()).isPresent()
         ? List.of()
-        : List.of("its CA, so it can't issue until you recover " + pathOf(old.get()));
+        : List.of(
+            "its CA. The role can't issue certificates until you also recover "
+                + pathOf(old.get()));
   }
 
   private boolean hasNamesake(StoredIssuer issuer) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.DataApi;
 
@@ -31,10 +32,24 @@ public record RecoveryRequest(
 
   /** Returns the request as it is typed in a namespace below this one. */
   public RecoveryRequest in(String namespace, String prefix) {
-    List<Selection> inner =
-        selections.stream().flatMap(selection -> selection.below(prefix).stream()).toList();
     return new RecoveryRequest(
-        api.in(namespace), inner, List.of(), version, overwrite, List.of(), whole);
+        api.in(namespace),
+        below(prefix, selections),
+        below(prefix, excluded),
+        version,
+        overwrite,
+        List.of(),
+        whole);
+  }
+
+  private static List<Selection> below(String prefix, List<Selection> paths) {
+    return paths.stream().flatMap(path -> path.below(prefix).stream()).toList();
+  }
+
+  /** Returns whether the user has asked for the item with this path in the snapshot. */
+  boolean selects(String item) {
+    Predicate<Selection> hasItem = path -> path.contains(new Selection(item, item));
+    return selections.stream().anyMatch(hasItem) && excluded.stream().noneMatch(hasItem);
   }
 
   /** Fails if the token is no longer valid. Call this before the user enters unseal keys. */

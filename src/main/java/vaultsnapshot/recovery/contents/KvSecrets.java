@@ -227,7 +227,7 @@ public record KvSecrets(Namespace namespace) {
                   number,
                   path,
                   metadata.readableVersions(),
-                  metadata.describe(number).isPresent() ? " It was destroyed." : ""));
+                  metadata.describe(number).isPresent() ? " That version was destroyed." : ""));
     }
     return number;
   }

@@ -85,7 +85,7 @@ final class Comparison {
       paused = isPaused(side) || (inBoth && isPaused(other));
     }
     if (paused && name.key().startsWith(QUOTAS)) {
-      countNoise("the pause");
+      countNoise("rate limit quotas");
     } else if (form == Form.NOISE) {
       countNoise(name.type().path());
     } else if (form == Form.LOCKED || (inBoth && after.name().type().form() == Form.LOCKED)) {

@@ -40,7 +40,7 @@ public record PausePlan(
             older,
             mounts,
             items.stream().flatMap(item -> item.records().stream()).toList());
-    // A token for a transit seal may be allowed only to decrypt.
+    // Fails before the pause if the token for a transit seal can decrypt, but not encrypt.
     cluster.snapshot().seal(new byte[1]);
     RestoredMount.requirePlugins(
         cluster.target().plugins(), mounts.stream().map(LostMount::mount).toList());

@@ -12,14 +12,14 @@ import vaultsnapshot.recovery.seal.SealServices;
 /**
  * Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens.
  *
- * @param needsOldVersion whether the next start needs a version of the seal's key that wasn't
- *     checked
+ * @param oldVersionFailure why the command couldn't decrypt with the old version of the seal's key
+ *     that the next start needs
  */
 public record PlainRestore(
     ClusterComparison comparison,
     Task<InputStream> snapshot,
     long sizeBytes,
-    boolean needsOldVersion)
+    Optional<String> oldVersionFailure)
     implements Replacement {
   /**
    * Changes nothing. A node checks only the archive's checksums with its seal. The root key in the
@@ -37,7 +37,7 @@ public record PlainRestore(
     Seal present = comparison.target().seal();
     Seal old = comparison.origin().seal();
     if (!present.hasOtherVersionThan(old)) {
-      return new PlainRestore(comparison, snapshot, sizeBytes, false);
+      return new PlainRestore(comparison, snapshot, sizeBytes, Optional.empty());
     }
     Optional<String> refusal = services.whyNotOpened(old);
     // A refusal counts only if the user's credentials work for the present version.
@@ -47,7 +47,7 @@ public record PlainRestore(
           "The seal doesn't decrypt the snapshot's root key, so the cluster would stay sealed after a restart. The cluster was not changed. "
               + refusal.get());
     }
-    return new PlainRestore(comparison, snapshot, sizeBytes, refusal.isPresent());
+    return new PlainRestore(comparison, snapshot, sizeBytes, refusal);
   }
 
   @Override

@@ -52,7 +52,7 @@ public record RestorePlan(
     return new RestorePlan(comparison, oldCluster, replacement, needs, sealable);
   }
 
-  /** Otherwise, a dry run would pass. A token without the policy "default" can't ask. */
+  /** Makes a dry run fail too. Skips the check if the token may not read its capabilities. */
   private static void requirePermission(VaultSession cluster, String path)
       throws IOException, InterruptedException {
     Optional<List<String>> granted = Task.unlessRefused(() -> cluster.capabilities(path));

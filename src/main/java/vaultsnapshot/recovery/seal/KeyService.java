@@ -24,8 +24,8 @@ import java.util.function.Consumer;
  * </ol>
  *
  * No other class or test changes. Every command then opens the seal's snapshots and restores into
- * its clusters, because the messages have one format for all services. Only spare keys are for AWS
- * alone.
+ * its clusters, because the messages have one format for all services. Spare keys work only with
+ * AWS KMS.
  */
 interface KeyService {
   static List<KeyService> all() {
@@ -33,9 +33,9 @@ interface KeyService {
   }
 
   /**
-   * Stands in for {@link #keyChosenBy} while a seal has no class; with its class, delete its case
-   * here. Without one, a cluster with the same key still takes its snapshots. Most seals store only
-   * the key's version, which changes with each rotation.
+   * Returns the key's ID without its version, for a seal that has no {@code KeyService}. With it,
+   * {@code restore} recognises the same key. Most seals store only the version, so it is empty.
+   * When you add a service, remove its seal here.
    */
   static String keyWithoutService(String type, String keyId) {
     return type.equals("gcpckms") ? keyId.replaceFirst("/cryptoKeyVersions/.*", "") : "";

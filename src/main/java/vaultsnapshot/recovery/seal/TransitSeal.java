@@ -53,7 +53,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return "This isn't its key. Set %sKEY_NAME to the seal's key_name. If a snapshot and a running cluster have different keys, name both: OLD,NEW."
+    return "This transit key isn't the right one. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot has another key, name both: OLD,NEW."
         .formatted(PREFIX);
   }
 
@@ -121,7 +121,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   private static String advice(VaultResponse response) {
     return response.body().contains("too old")
-        ? "This needs an old version of the key. Lower the key's min_decryption_version."
+        ? "This needs an old version of the key. On the transit server, lower the key's min_decryption_version."
         : "Check that this server is unsealed and has the key, and that %sTOKEN may update %s."
             .formatted(PREFIX, response.request().path().substring("/v1/".length()));
   }

@@ -64,7 +64,8 @@ final class CertificateAuthoritiesTest {
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", reference));
     assertThat(compare("pki/roles/web").lost())
-        .containsExactly("its CA, so it can't issue until you recover pki/issuer/root");
+        .containsExactly(
+            "its CA. The role can't issue certificates until you also recover pki/issuer/root");
     selected.add("pki/issuer/root");
     assertThat(compare("pki/roles/web").lost()).isEmpty();
   }
@@ -78,7 +79,7 @@ final class CertificateAuthoritiesTest {
     assertThat(compare("pki/roles/web").lost())
         .singleElement()
         .asString()
-        .contains("another CA now");
+        .contains("Another CA now");
   }
 
   @Test

@@ -43,7 +43,7 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key, also in the version of the snapshot's time. If the key is lost or another one, follow 'Cluster lost' in docs/restore.md"),
+              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. If the key is lost or another one, follow 'Cluster lost' in docs/restore.md"),
           new Hint(
               "snapshot-force",
               "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/restore.md describes under 'Cluster lost'"),
