@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -60,17 +61,15 @@ record KvCommand(CommandContext context) {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String folder = SecretPath.strip(path);
-      KvListing listing = new KvListing(context);
+      String prefix = opened.namespacePrefix(context.namespace(), folder + "/");
+      KvListing listing = new KvListing(context, prefix);
       try {
-        secrets(opened).list(folder, listing::add);
+        secrets(opened, prefix)
+            .list(SecretPath.strip((folder + "/").substring(prefix.length())), listing::add);
       } finally {
         listing.finish();
       }
-      if (context.namespace().isEmpty() && !opened.namespaces().isEmpty()) {
-        context.note(
-            "For secrets of other namespaces, set VAULT_NAMESPACE. The snapshot has: "
-                + Printable.line(String.join(", ", opened.namespaces())));
-      }
+      noteOtherNamespaces(opened, prefix);
       if (listing.isEmpty()) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot."
@@ -80,8 +79,27 @@ record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  private KvSecrets secrets(OpenSnapshot snapshot) throws IOException {
-    return snapshot.namespace(context.namespace()).kvSecrets();
+  /** Returns the secrets of the namespace that VAULT_NAMESPACE and the path's prefix name. */
+  private KvSecrets secrets(OpenSnapshot snapshot, String prefix) throws IOException {
+    return snapshot.namespace(SecretPath.strip(base() + prefix)).kvSecrets();
+  }
+
+  private String base() {
+    return context.namespace().isEmpty() ? "" : context.namespace() + "/";
+  }
+
+  private void noteOtherNamespaces(OpenSnapshot snapshot, String prefix) throws IOException {
+    String listed = base() + prefix;
+    List<String> below =
+        snapshot.namespaces().stream()
+            .filter(path -> path.startsWith(listed) && !path.equals(listed))
+            .map(path -> path.substring(base().length()))
+            .toList();
+    if (!below.isEmpty()) {
+      context.note(
+          "For secrets of other namespaces, begin the path with one of them: "
+              + Printable.line(String.join(", ", below)));
+    }
   }
 
   @Command(
@@ -115,7 +133,8 @@ record KvCommand(CommandContext context) {
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
-      KvSecret secret = read(secrets(opened), path, version);
+      String prefix = opened.namespacePrefix(context.namespace(), path);
+      KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       if (secret.isDeleted()) {
         context.note(
             "This version was deleted before the snapshot was taken. The snapshot still contains its data.");

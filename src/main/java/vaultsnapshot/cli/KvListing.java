@@ -19,6 +19,7 @@ final class KvListing {
   private static final String ROW = "%-7s  %-30s  %s%n";
 
   private final CommandContext context;
+  private final String prefix;
   private final List<Row> batch = new ArrayList<>();
   private final List<String> firstDeleted = new ArrayList<>();
   private long deleted;
@@ -27,8 +28,10 @@ final class KvListing {
   /** A batch of whole secrets would outlive the young generation, and memory would grow. */
   private record Row(String path, String text) {}
 
-  KvListing(CommandContext context) {
+  /** Prints the path of a namespace, as the user has typed it, before each secret. */
+  KvListing(CommandContext context, String prefix) {
     this.context = context;
+    this.prefix = prefix;
   }
 
   void add(KvSecret secret) {
@@ -36,7 +39,7 @@ final class KvListing {
       context.out().printf(ROW, "VERSION", "CREATED", "PATH");
       isEmpty = false;
     }
-    String path = Printable.line(secret.path());
+    String path = Printable.line(prefix + secret.path());
     batch.add(
         new Row(
             secret.path(),

@@ -65,6 +65,7 @@ final class NextSteps {
                 + report
                 + RestoreTexts.mounts(result.mounts())
                 + pause(plan, result)
+                + RestoreTexts.oldVersionReminder(plan)
                 + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
             restarts(comparison, result.nodesToRestart()),
             rewritten

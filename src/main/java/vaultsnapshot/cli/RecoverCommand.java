@@ -132,7 +132,8 @@ final class RecoverCommand implements Callable<Integer> {
       throw new InvalidInputException(
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }
-    try (VaultClient vault = ClusterLogin.connect(context).with(RateLimitWait.upTo(QUOTA_WAIT));
+    try (VaultClient vault =
+            ClusterLogin.connect(context).with(new RateLimitWait(QUOTA_WAIT, this::noteQuota));
         SnapshotUnsealer unsealer = snapshot.unsealer(context)) {
       SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
@@ -151,5 +152,11 @@ final class RecoverCommand implements Callable<Integer> {
         return search.recover(request, cluster) ? ExitCode.SUCCESS : ExitCode.FAILED;
       }
     }
+  }
+
+  private void noteQuota() {
+    context.note(
+        "A rate limit quota of the cluster slows this command down. Each request is retried for up to %d s."
+            .formatted(QUOTA_WAIT.toSeconds()));
   }
 }

@@ -105,7 +105,9 @@ final class RestoreTexts {
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
     if (!silent.isEmpty()) {
       silent.add(
-          "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
+          silent.stream().allMatch(error -> error.contains("tainted"))
+              ? "They were being disabled or moved when the snapshot was taken. Disable them again, or restore an earlier snapshot."
+              : "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
     }
     String where =
         check.unchecked().contains("")
@@ -224,6 +226,11 @@ final class RestoreTexts {
                 Printable.line(plan.comparison().origin().seal().keyId()),
                 Printable.line(plain.oldVersionFailure().get()))
         : "";
+  }
+
+  /** Returns a whole line for the result, because a script doesn't stop at the plan. */
+  static String oldVersionReminder(RestorePlan plan) {
+    return oldVersion(plan).lines().limit(1).map(line -> line + "\n").collect(Collectors.joining());
   }
 
   /** Returns how to change the nodes' seal, if they need another one. */

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.OpenableSnapshots;
 
 final class KvCommandTest {
@@ -90,6 +91,23 @@ final class KvCommandTest {
         .isZero();
     assertThat(cli.out()).containsPattern("version +3");
     assertThat(cli.err()).doesNotContain("was deleted");
+  }
+
+  @Test
+  void pathCanBeginWithANamespace() {
+    String file = OpenableSnapshots.file("namespaces.snap").toString();
+    List<String> key = Json.texts(OpenableSnapshots.json("namespaces-shares.json"), "keys");
+    assertThat(cli.run(key, "kv", "list", "plain/child", "--snapshot", file)).as(cli::err).isZero();
+    assertThat(cli.err()).contains("one of them: plain/child/grandchild/\n");
+    String path = cli.out().strip().replaceFirst("(?s).* ", "");
+    assertThat(path).isEqualTo("plain/child/one/a");
+    assertThat(cli.run(key, "kv", "get", path, "--snapshot", file)).as(cli::err).isZero();
+
+    TestCommandLine inside = new TestCommandLine(Map.of("VAULT_NAMESPACE", "plain"));
+    assertThat(inside.run(key, "kv", "get", path.substring("plain/".length()), "--snapshot", file))
+        .as(inside::err)
+        .isZero();
+    assertThat(inside.out()).isEqualTo(cli.out());
   }
 
   @Test

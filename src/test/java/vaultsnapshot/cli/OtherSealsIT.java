@@ -108,6 +108,8 @@ final class OtherSealsIT {
     assertThat(succeed(cli(cluster, Map.of(), "").run(dryRun)).out())
         .contains("v1' of the seal's key must still decrypt", PREFIX + "ADDR isn't set");
     unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 1));
+    assertThat(succeed(cli(cluster, Map.of(), "").run(restore(snapshot))).out())
+        .containsSubsequence("Restored.", "stays sealed after its next restart");
   }
 
   private void tokenThatCantRestoreFailsInTheDryRun(LocalCluster cluster, String snapshot) {

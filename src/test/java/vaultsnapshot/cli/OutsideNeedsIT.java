@@ -223,6 +223,7 @@ final class OutsideNeedsIT {
       assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
       assertThat(result.out())
           .contains("Recovered auth/userpass/users/ann.", "Recovered the other 8 entries.");
+      assertThat(result.err()).containsOnlyOnce("A rate limit quota of the cluster slows");
     }
   }
 

@@ -235,12 +235,12 @@ final class RecoverEnginesIT {
     TestCommandLine cli = new TestCommandLine(variables());
 
     recover(cli, "lone/", file, "no", "--exclude", "lone/issuer/root");
-    assertThat(cli.out()).contains("until you also recover lone/issuer/root");
+    assertThat(cli.out()).contains("Until you also recover this engine's issuer/root");
 
     assertThat(recover(cli, "lone/roles/web", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out())
         .containsSubsequence(
-            "until you also recover lone/issuer/root", "[y/N]", "until you also recover");
+            "Until you also recover this engine's issuer/root", "[y/N]", "Until you also recover");
 
     assertThat(recover(cli, "lone/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out()).doesNotContain("roles/web");

@@ -126,6 +126,12 @@ final class RecoverEverythingIT {
             admin.call("DELETE", namespace + "sys/mounts/database", Optional.empty()).isSuccess())
         .isFalse();
 
+    admin.snapshot(folder.resolve("half.snap"));
+    CommandLineProcess.Result fromHalf =
+        recover(cluster, namespace, keys, "half.snap", "database/roles/");
+    assertThat(fromHalf.err()).contains("database/ was being disabled or moved");
+    assertThat(fromHalf.exitCode()).isEqualTo(ExitCode.FAILED);
+
     CommandLineProcess.Result result = recover(cluster, namespace, keys, "--whole database/");
 
     assertThat(result.err())
@@ -171,6 +177,15 @@ final class RecoverEverythingIT {
 
   private CommandLineProcess.Result recover(
       LocalCluster cluster, String namespace, List<String> answers, String arguments) {
+    return recover(cluster, namespace, answers, "older.snap", arguments);
+  }
+
+  private CommandLineProcess.Result recover(
+      LocalCluster cluster,
+      String namespace,
+      List<String> answers,
+      String snapshot,
+      String arguments) {
     return new CommandLineProcess(
             folder,
             Map.of(
@@ -183,7 +198,10 @@ final class RecoverEverythingIT {
                 "VAULT_TOKEN",
                 cluster.keys().rootToken()))
         .answer(
-            answers, ("recover --snapshot older.snap --confirm 127.0.0.1 " + arguments).split(" "));
+            answers,
+            "recover --snapshot %s --confirm 127.0.0.1 %s"
+                .formatted(snapshot, arguments)
+                .split(" "));
   }
 
   private static JsonObject json(String text) {

@@ -207,7 +207,7 @@ final class CertificateAuthorities implements ApiItems {
   private Difference compareDefault(StoredIssuer issuer) throws IOException, InterruptedException {
     JsonObject present = liveConfig();
     if (text(present, "default").isEmpty()) {
-      return Difference.MISSING;
+      return staysMissing(issuer) ? withoutCa(issuer) : Difference.MISSING;
     }
     if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
       return Difference.ofSettings(
@@ -238,6 +238,10 @@ final class CertificateAuthorities implements ApiItems {
   private Difference compareRole(String target, JsonObject role)
       throws IOException, InterruptedException {
     Optional<JsonObject> present = api.read(target);
+    StoredIssuer byId = issuers.get(text(role, "issuer_ref"));
+    if (present.isEmpty() && byId != null && staysMissing(byId)) {
+      return withoutCa(byId);
+    }
     // 0 leaves the choice to Vault, which shows it as 256 while the role has no CA.
     if (Json.wholeNumber(role, "signature_bits").equals(Optional.of(0L))) {
       present.ifPresent(shown ->
@@ -249,31 +253,41 @@ final class CertificateAuthorities implements ApiItems {
   }
 
   /**
-   * Vault accepts a role whatever its CA's name means today. Another default is no loss, because
-   * such roles are meant to follow it.
+   * Vault accepts a role whatever its CA's name means today. A new default beside the old one is no
+   * loss, because such roles are meant to follow it.
    */
   private List<String> lostCa(String reference) {
-    boolean byDefault = reference.equals("default");
-    Optional<StoredIssuer> old =
-        byDefault
-            ? Optional.ofNullable(issuers.get(text(issuersConfig(), "default")))
-                .filter(_ -> hasNoDefault)
-            : issuers.values().stream()
-                .filter(issuer -> issuer.name().equals(Optional.of(reference)))
-                .findFirst();
-    if (old.isEmpty()) {
-      return List.of();
-    }
-    if (!byDefault && hasNamesake(old.get())) {
+    Optional<StoredIssuer> named =
+        issuers.values().stream()
+            .filter(issuer -> issuer.name().equals(Optional.of(reference)))
+            .findFirst();
+    if (named.filter(this::hasNamesake).isPresent()) {
       return List.of(
           "its CA. Another CA now has the name %s, and will sign this role's certificates. To avoid that, rename that CA and recover the old one"
               .formatted(reference));
     }
-    return isSelected.test(pathOf(old.get())) || liveId(old.get().id()).isPresent()
-        ? List.of()
-        : List.of(
-            "its CA. The role can't issue certificates until you also recover "
-                + pathOf(old.get()));
+    String id = reference.equals("default") ? text(issuersConfig(), "default") : reference;
+    return named
+        .or(() -> Optional.ofNullable(issuers.get(id)))
+        .filter(this::staysMissing)
+        .map(old ->
+            "its CA. Until you also recover this engine's %s, the role issues nothing, or another CA signs for it"
+                .formatted(nameInEngine(old)))
+        .stream()
+        .toList();
+  }
+
+  private boolean staysMissing(StoredIssuer issuer) {
+    return liveId(issuer.id()).isEmpty() && !isSelected.test(pathOf(issuer));
+  }
+
+  private Difference withoutCa(StoredIssuer issuer) {
+    return Difference.because(
+        "Its CA is missing. Also recover this engine's %s.".formatted(nameInEngine(issuer)));
+  }
+
+  private String nameInEngine(StoredIssuer issuer) {
+    return pathOf(issuer).substring(engine.length());
   }
 
   private boolean hasNamesake(StoredIssuer issuer) {

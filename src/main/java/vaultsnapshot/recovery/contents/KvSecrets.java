@@ -27,6 +27,7 @@ public record KvSecrets(Namespace namespace) {
    */
   public void list(String path, Consumer<KvSecret> found) throws IOException {
     for (KvMount mount : listReadable(path, found)) {
+      namespace.requireComplete(namespace.engineOf(mount.path()).orElseThrow());
       requireUpgraded(mount);
     }
   }

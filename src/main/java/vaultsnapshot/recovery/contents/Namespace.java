@@ -153,6 +153,26 @@ public final class Namespace {
     return read(folderOf(engine), keys);
   }
 
+  /**
+   * Fails if the server was removing the mount's entries, which it does one by one. Call it before
+   * you treat them as all that there were.
+   */
+  public void requireComplete(Mount mount) throws MissingFromSnapshotException {
+    if (mount.isHalfRemoved() || isAlsoInAnotherNamespace(mount)) {
+      throw new MissingFromSnapshotException(
+          "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot."
+              .formatted(Printable.line(mount.path())));
+    }
+  }
+
+  /** OpenBao lists a mount in both namespaces while it moves the entries between them. */
+  private boolean isAlsoInAnotherNamespace(Mount mount) {
+    String end = "/" + mount.uuid();
+    return snapshot.entries().keySet().stream()
+        .filter(key -> key.endsWith(end) && key.matches(MountTables.ENTRIES))
+        .anyMatch(key -> !key.startsWith(folder + "core/"));
+  }
+
   /** Returns whether users have stored nothing in an engine or login method. */
   public boolean isEmpty(Mount mount) throws IOException {
     String prefix = folderOf(mount);

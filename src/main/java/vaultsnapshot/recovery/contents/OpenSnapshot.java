@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.contents;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,20 @@ public record OpenSnapshot(
   /** Returns the paths of all namespaces except the root namespace. */
   public Set<String> namespaces() throws IOException {
     return Namespace.folders(this).keySet();
+  }
+
+  /**
+   * Returns the beginning of a path that names namespaces, with its slash, or an empty text.
+   *
+   * @param base the namespace in which the user has typed the path, as for {@link #namespace}
+   */
+  public String namespacePrefix(String base, String path) throws IOException {
+    String above = base.isEmpty() ? "" : base + "/";
+    return namespaces().stream()
+        .filter(each -> each.startsWith(above) && (above + path).startsWith(each))
+        .map(each -> each.substring(above.length()))
+        .max(Comparator.comparingInt(String::length))
+        .orElse("");
   }
 
   /** Returns the paths that {@link #namespace} accepts, also the empty one. */

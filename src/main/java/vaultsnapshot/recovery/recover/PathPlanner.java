@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -64,13 +63,7 @@ final class PathPlanner {
     snapshot.namespace(base); // Explains if it doesn't exist.
     String basePrefix = base.isEmpty() ? "" : base + "/";
     for (Selection selection : request.selections()) {
-      String prefix =
-          snapshot.namespaces().stream()
-              .filter(path ->
-                  path.startsWith(basePrefix) && (basePrefix + selection.path()).startsWith(path))
-              .map(path -> path.substring(basePrefix.length()))
-              .max(Comparator.comparingInt(String::length))
-              .orElse("");
+      String prefix = snapshot.namespacePrefix(base, selection.path());
       String namespace = (basePrefix + prefix).replaceFirst("/$", "");
       try {
         choose(selection, namespace, prefix);
@@ -140,6 +133,9 @@ final class PathPlanner {
       throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
     }
     hasEngine |= isEngine;
+    if (isEngine || inner.isFolder()) {
+      home.requireComplete(engine);
+    }
     boolean isWhole = request.whole() && isEngine;
     if (request.whole()
         && !isEngine
@@ -212,13 +208,9 @@ final class PathPlanner {
   /** Backups go on after the mistake, so an older snapshot has the data. */
   private static void requireData(Mount mount, Namespace home, DataApi api)
       throws IOException, InterruptedException {
-    if (mount.isHalfRemoved()
-        || (LiveEngine.find(api, mount.path()).isPresent() && home.isEmpty(mount))) {
+    if (LiveEngine.find(api, mount.path()).isPresent() && home.isEmpty(mount)) {
       throw new MissingFromSnapshotException(
-          "%s is %s in this snapshot."
-              .formatted(
-                  Printable.line(mount.path()),
-                  mount.isHalfRemoved() ? "already half removed" : "empty"));
+          "%s is empty in this snapshot.".formatted(Printable.line(mount.path())));
     }
   }
 }

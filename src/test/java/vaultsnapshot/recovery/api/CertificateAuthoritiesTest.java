@@ -64,10 +64,38 @@ final class CertificateAuthoritiesTest {
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", reference));
     assertThat(compare("pki/roles/web").lost())
-        .containsExactly(
-            "its CA. The role can't issue certificates until you also recover pki/issuer/root");
+        .singleElement()
+        .asString()
+        .contains("Until you also recover this engine's issuer/root,");
     selected.add("pki/issuer/root");
     assertThat(compare("pki/roles/web").lost()).isEmpty();
+  }
+
+  @Test
+  void roleNamesItsDeletedDefaultCaAlthoughThereIsANewOne() throws Exception {
+    issuer("a");
+    entries.put("config/issuers", Json.of("default", "a"));
+    entries.put("role/web", Json.of("issuer", "default"));
+    live("issuer_name", "new", "certificate", "other");
+    vault.data().put("pki/config/issuers", Json.of("default", "live"));
+    assertThat(compare("pki/roles/web").lost())
+        .singleElement()
+        .asString()
+        .contains("another CA signs");
+  }
+
+  @Test
+  void planRefusesWhatNeedsTheIdOfAMissingCa() throws Exception {
+    issuer("a", "name", "root");
+    entries.put("config/issuers", Json.of("default", "a"));
+    entries.put("role/web", Json.of("issuer", "a"));
+    for (String path : List.of("pki/roles/web", "pki/config/issuers")) {
+      selected.clear();
+      assertThat(compare(path).remarks())
+          .containsExactly("Its CA is missing. Also recover this engine's issuer/root.");
+      selected.add("pki/issuer/root");
+      assertThat(compare(path)).isEqualTo(Difference.MISSING);
+    }
   }
 
   @Test

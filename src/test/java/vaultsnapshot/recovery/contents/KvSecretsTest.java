@@ -10,6 +10,7 @@ import static vaultsnapshot.recovery.contents.OpenableSnapshots.shamirKey;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
 import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
@@ -114,6 +117,32 @@ final class KvSecretsTest {
             "upgraded/k/0");
     assertThat(list("snapshot.snap", "a/deep")).containsOnlyKeys("a/deep/mount/b/c");
     assertThat(list("snapshot.snap", "a/de")).isEmpty();
+  }
+
+  /**
+   * OpenBao marks the mount, or lists it in both namespaces, while it deletes or moves the secrets.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void listOfAnEngineThatWasBeingRemovedEndsWithAnError(boolean isMoved) throws Exception {
+    try (OpenSnapshot snapshot = OpenableSnapshots.openBao()) {
+      String key = "core/mounts/" + snapshot.namespace("").engineOf("old/").orElseThrow().uuid();
+      JsonObject mount = snapshot.json(key).orElseThrow();
+      mount.addProperty("tainted", !isMoved);
+      String changed = (isMoved ? "namespaces/other/" : "") + key;
+      snapshot
+          .entries()
+          .put(
+              changed,
+              snapshot
+                  .keyring()
+                  .encrypt(changed, mount.toString().getBytes(StandardCharsets.UTF_8)));
+      KvSecrets secrets = snapshot.namespace("").kvSecrets();
+
+      assertThatThrownBy(() -> secrets.list("", _ -> {}))
+          .hasMessageContaining("old/ was being disabled or moved");
+      secrets.list("secret", _ -> {});
+    }
   }
 
   @Test

@@ -106,7 +106,7 @@ public record RequestSender(
       if (value.isPresent()) {
         return value.get();
       }
-      Thread.sleep(RateLimitWait.PAUSE);
+      rateLimitWait.pause(firstTry);
     }
   }
 
