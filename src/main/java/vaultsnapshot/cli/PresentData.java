@@ -2,6 +2,7 @@ package vaultsnapshot.cli;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -104,20 +105,31 @@ record PresentData(CommandContext context, Optional<StorageSettings> folder) {
 
   /** Creates an empty file for a backup in the working directory. */
   static Path createFile(CommandContext context) throws IOException {
-    Instant now = context.clock().instant();
-    Path file =
-        Path.of(SnapshotName.stamp(now) + "-" + NewestSnapshot.BEFORE_RESTORE + ".snap")
-            .toAbsolutePath();
-    try {
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    } catch (IOException refused) {
-      throw new ExplainedException(
-          "The backup of the present data can't be written to %s. Run the command in a folder that you can write to."
-              .formatted(file),
-          refused);
+    return createFile(Path.of("").toAbsolutePath(), context.clock().instant());
+  }
+
+  static Path createFile(Path folder, Instant now) throws IOException {
+    for (int number = 1; true; number++) {
+      Path file =
+          folder.resolve(
+              "%s%s-%s.snap"
+                  .formatted(
+                      SnapshotName.stamp(now),
+                      number == 1 ? "" : "-" + number,
+                      NewestSnapshot.BEFORE_RESTORE));
+      try {
+        return Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      } catch (FileAlreadyExistsException taken) {
+        // Another command has begun a backup in the same second.
+      } catch (IOException refused) {
+        throw new ExplainedException(
+            "The backup of the present data can't be written to %s. Run the command in a folder that you can write to."
+                .formatted(file),
+            refused);
+      }
     }
-    return file;
   }
 
   /**
