@@ -182,7 +182,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json) {
     }
     if (diff.paused()) {
       notes.add(
-          "One of the snapshots dates from a pause of 'recover'. A pause changes rate limit quotas, so they aren't compared.");
+          "One of the snapshots was taken while 'recover' had paused the clients. That changes rate limit quotas, so they aren't compared.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(

@@ -134,6 +134,10 @@ record KvCommand(CommandContext context) {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String prefix = opened.namespacePrefix(context.namespace(), path);
+      if (path.equals(prefix)) {
+        throw new ExplainedException(
+            Printable.line(path) + " is a namespace. List its secrets with 'kv list'.");
+      }
       KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       if (secret.isDeleted()) {
         context.note(

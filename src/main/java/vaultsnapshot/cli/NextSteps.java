@@ -48,7 +48,8 @@ final class NextSteps {
     ClusterComparison comparison = plan.comparison();
     boolean rewritten = plan.isRewritten();
     if (comparison.newCluster() && !rewritten) {
-      return completeNewCluster(comparison, result.sealed())
+      return RestoreTexts.oldVersionReminder(plan)
+          + completeNewCluster(comparison, result.sealed())
           + "\n"
           + (result.sealed() ? "" : RestoreTexts.mounts(result.mounts()))
           + pause(plan, result).stripTrailing();

@@ -26,7 +26,7 @@ final class PauseStep {
   @Option(
       names = "--confirm",
       paramLabel = "HOST",
-      description = "Confirm only the pause, with the host name.")
+      description = "Confirm the pause with the cluster's host name.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(

@@ -26,6 +26,8 @@ import vaultsnapshot.recovery.seal.Seal;
 final class RestoreTexts {
   static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
+  private static final String TAINTED = "tainted";
+
   private RestoreTexts() {}
 
   /** Says after a failure what has happened to the cluster's data. */
@@ -103,11 +105,13 @@ final class RestoreTexts {
   static String mounts(MountCheck check) {
     List<String> silent = new ArrayList<>();
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
-    if (!silent.isEmpty()) {
+    if (check.silent().values().stream().anyMatch(error -> !error.contains(TAINTED))) {
       silent.add(
-          silent.stream().allMatch(error -> error.contains("tainted"))
-              ? "They were being disabled or moved when the snapshot was taken. Disable them again, or restore an earlier snapshot."
-              : "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
+          "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
+    }
+    if (check.silent().values().stream().anyMatch(error -> error.contains(TAINTED))) {
+      silent.add(
+          "A tainted mount was being disabled or moved when the snapshot was taken. To get its data, restore an earlier snapshot.");
     }
     String where =
         check.unchecked().contains("")
@@ -221,7 +225,7 @@ final class RestoreTexts {
 
   private static String oldVersion(RestorePlan plan) {
     return plan.replacement() instanceof PlainRestore plain && plain.oldVersionFailure().isPresent()
-        ? "The old version '%s' of the seal's key must still decrypt. Otherwise, the cluster stays sealed after its next restart.\nCheck that before you confirm, because the command's own check failed: %s"
+        ? "Keep the old version '%s' of the seal's key enabled for decryption. Otherwise, the cluster stays sealed after its next restart.\nCheck that before you confirm, because the command's own check failed: %s"
             .formatted(
                 Printable.line(plan.comparison().origin().seal().keyId()),
                 Printable.line(plain.oldVersionFailure().get()))

@@ -103,6 +103,12 @@ final class KvCommandTest {
     assertThat(path).isEqualTo("plain/child/one/a");
     assertThat(cli.run(key, "kv", "get", path, "--snapshot", file)).as(cli::err).isZero();
 
+    TestCommandLine root = new TestCommandLine(Map.of());
+    root.run(key, "kv", "get", "plain/child/one", "--snapshot", file);
+    assertThat(root.err()).contains("run: VAULT_NAMESPACE=plain/child vault-snapshot recover one/");
+    root.run(key, "kv", "get", "plain/", "--snapshot", file);
+    assertThat(root.err()).contains("plain/ is a namespace");
+
     TestCommandLine inside = new TestCommandLine(Map.of("VAULT_NAMESPACE", "plain"));
     assertThat(inside.run(key, "kv", "get", path.substring("plain/".length()), "--snapshot", file))
         .as(inside::err)

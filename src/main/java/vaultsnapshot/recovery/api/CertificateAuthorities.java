@@ -159,7 +159,8 @@ final class CertificateAuthorities implements ApiItems {
           new Item(
                   engine + "roles/" + role.getKey(),
                   target -> compareRole(target, wanted),
-                  target -> writeRole(target, wanted))
+                  target -> writeRole(target, wanted),
+                  () -> whenRoleIsMissing(wanted))
               .losing(() -> products.lostOptions(ProductOptions.PKI_ROLE, role.getValue()))
               .losing(() -> lostCa(text(wanted, "issuer_ref"))));
     }
@@ -238,18 +239,19 @@ final class CertificateAuthorities implements ApiItems {
   private Difference compareRole(String target, JsonObject role)
       throws IOException, InterruptedException {
     Optional<JsonObject> present = api.read(target);
-    StoredIssuer byId = issuers.get(text(role, "issuer_ref"));
-    if (present.isEmpty() && byId != null && staysMissing(byId)) {
-      return withoutCa(byId);
+    if (present.isEmpty()) {
+      return whenRoleIsMissing(role);
     }
     // 0 leaves the choice to Vault, which shows it as 256 while the role has no CA.
     if (Json.wholeNumber(role, "signature_bits").equals(Optional.of(0L))) {
-      present.ifPresent(shown ->
-          shown.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0)));
+      present.get().asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0));
     }
-    return present
-        .map(shown -> Difference.ofSettings(withLiveIssuer(role), shown))
-        .orElse(Difference.MISSING);
+    return Difference.ofSettings(withLiveIssuer(role), present.get());
+  }
+
+  private Difference whenRoleIsMissing(JsonObject role) {
+    StoredIssuer byId = issuers.get(text(role, "issuer_ref"));
+    return byId != null && staysMissing(byId) ? withoutCa(byId) : Difference.MISSING;
   }
 
   /**
@@ -263,7 +265,7 @@ final class CertificateAuthorities implements ApiItems {
             .findFirst();
     if (named.filter(this::hasNamesake).isPresent()) {
       return List.of(
-          "its CA. Another CA now has the name %s, and will sign this role's certificates. To avoid that, rename that CA and recover the old one"
+          "its CA. Another CA now has the name %s, and will sign this role's certificates. To avoid that, rename the new CA, and recover the old one"
               .formatted(reference));
     }
     String id = reference.equals("default") ? text(issuersConfig(), "default") : reference;
@@ -278,12 +280,14 @@ final class CertificateAuthorities implements ApiItems {
   }
 
   private boolean staysMissing(StoredIssuer issuer) {
-    return liveId(issuer.id()).isEmpty() && !isSelected.test(pathOf(issuer));
+    return liveId(issuer.id()).isEmpty()
+        && (!isSelected.test(pathOf(issuer)) || hasNamesake(issuer));
   }
 
   private Difference withoutCa(StoredIssuer issuer) {
     return Difference.because(
-        "Its CA is missing. Also recover this engine's %s.".formatted(nameInEngine(issuer)));
+        "Its CA is missing. Also recover %s below this engine's path."
+            .formatted(nameInEngine(issuer)));
   }
 
   private String nameInEngine(StoredIssuer issuer) {

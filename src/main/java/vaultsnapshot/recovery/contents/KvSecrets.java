@@ -27,8 +27,7 @@ public record KvSecrets(Namespace namespace) {
    */
   public void list(String path, Consumer<KvSecret> found) throws IOException {
     for (KvMount mount : listReadable(path, found)) {
-      namespace.requireComplete(namespace.engineOf(mount.path()).orElseThrow());
-      requireUpgraded(mount);
+      requireComplete(mount);
     }
   }
 
@@ -52,6 +51,11 @@ public record KvSecrets(Namespace namespace) {
       }
     }
     return mounts;
+  }
+
+  private void requireComplete(KvMount mount) throws IOException {
+    namespace.requireComplete(namespace.engineOf(mount.path()).orElseThrow());
+    requireUpgraded(mount);
   }
 
   /**
@@ -120,7 +124,7 @@ public record KvSecrets(Namespace namespace) {
   public List<String> readFolder(String folder, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(folder);
-    requireUpgraded(mount);
+    requireComplete(mount);
     String names = folder.substring(mount.path().length());
     AtomicInteger found = new AtomicInteger();
     List<String> deleted = new ArrayList<>();
@@ -206,7 +210,7 @@ public record KvSecrets(Namespace namespace) {
       }
     }
     if (found.isEmpty()) {
-      requireUpgraded(mount);
+      requireComplete(mount);
       throw notFound(path);
     }
     return found.getFirst();
@@ -262,8 +266,13 @@ public record KvSecrets(Namespace namespace) {
         });
     if (similar.contains(folder)) {
       return new ExplainedException(
-          "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: vault-snapshot recover %s"
-              .formatted(path, Printable.shellWord(folder)));
+          "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: %svault-snapshot recover %s"
+              .formatted(
+                  path,
+                  namespace.path().isEmpty()
+                      ? ""
+                      : "VAULT_NAMESPACE=" + Printable.shellWord(namespace.path()) + " ",
+                  Printable.shellWord(folder)));
     }
     if (similar.contains(withoutData)) {
       return new ExplainedException(

@@ -23,12 +23,14 @@ public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
   private final OpenSnapshot snapshot;
+  private final String path;
   private final String folder;
   private final List<Mount> mounts;
 
   private record Stored(String uuid, String path) {}
 
-  private Namespace(OpenSnapshot snapshot, String folder) throws IOException {
+  private Namespace(OpenSnapshot snapshot, String path, String folder) throws IOException {
+    this.path = path;
     this.snapshot = snapshot;
     this.folder = folder;
     this.mounts =
@@ -47,7 +49,7 @@ public final class Namespace {
    */
   static Namespace find(OpenSnapshot snapshot, String path) throws IOException {
     if (path.isEmpty()) {
-      return new Namespace(snapshot, "");
+      return new Namespace(snapshot, "", "");
     }
     Map<String, String> folders = folders(snapshot);
     String folder = folders.get(path + "/");
@@ -60,7 +62,7 @@ public final class Namespace {
       throw new ExplainedException(
           "The namespace '%s' has its own unseal keys, so it can't be read.".formatted(path));
     }
-    return new Namespace(snapshot, folder);
+    return new Namespace(snapshot, path, folder);
   }
 
   /** Returns the folders of all namespaces by their paths, except those below one with own keys. */
@@ -85,6 +87,11 @@ public final class Namespace {
   /** Returns whether the cluster's keys don't open the namespace. */
   public static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
     return snapshot.entries().containsKey(folder + Keyring.ENTRY);
+  }
+
+  /** Returns its path without a slash at its end. It is empty for the root namespace. */
+  String path() {
+    return path;
   }
 
   public boolean isOfOpenBao() {
@@ -160,8 +167,8 @@ public final class Namespace {
   public void requireComplete(Mount mount) throws MissingFromSnapshotException {
     if (mount.isHalfRemoved() || isAlsoInAnotherNamespace(mount)) {
       throw new MissingFromSnapshotException(
-          "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot."
-              .formatted(Printable.line(mount.path())));
+          "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot, or type the paths of single items."
+              .formatted(Printable.line((path.isEmpty() ? "" : path + "/") + mount.path())));
     }
   }
 

@@ -89,10 +89,12 @@ final class CertificateAuthoritiesTest {
     issuer("a", "name", "root");
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", "a"));
+    assertThat(items().get("pki/roles/web").whenMissing().read().state())
+        .isEqualTo(Difference.State.FINAL);
     for (String path : List.of("pki/roles/web", "pki/config/issuers")) {
       selected.clear();
       assertThat(compare(path).remarks())
-          .containsExactly("Its CA is missing. Also recover this engine's issuer/root.");
+          .containsExactly("Its CA is missing. Also recover issuer/root below this engine's path.");
       selected.add("pki/issuer/root");
       assertThat(compare(path)).isEqualTo(Difference.MISSING);
     }
