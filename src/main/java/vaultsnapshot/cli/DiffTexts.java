@@ -182,7 +182,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json) {
     }
     if (diff.paused()) {
       notes.add(
-          "One of the snapshots was taken while 'recover' had paused the clients. That changes rate limit quotas, so they aren't compared.");
+          "Rate limit quotas aren't compared: one snapshot was taken while 'recover' had lowered them to pause the clients.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(

@@ -136,7 +136,8 @@ record KvCommand(CommandContext context) {
       String prefix = opened.namespacePrefix(context.namespace(), path);
       if (path.equals(prefix)) {
         throw new ExplainedException(
-            Printable.line(path) + " is a namespace. List its secrets with 'kv list'.");
+            "%s is a namespace. To list its secrets, run: vault-snapshot kv list %s"
+                .formatted(Printable.line(path), Printable.shellWord(path)));
       }
       KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       if (secret.isDeleted()) {

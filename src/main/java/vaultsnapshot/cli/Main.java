@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.InterruptHandler;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.cli.terminal.StandardOutput;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.NativeCrypto;
 
@@ -27,7 +27,7 @@ public final class Main {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String... arguments) {
-    StandardOutput output = new StandardOutput();
+    CheckedStandardOutput output = new CheckedStandardOutput();
     PrintStream out = new SafeOutput(output);
     PrintStream err = new SafeOutput(System.err);
     boolean terminal =
@@ -43,7 +43,7 @@ public final class Main {
     // On a full disk, a secret that was cut off would otherwise look like a success.
     if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {
       context.note(
-          "The command has finished, but its output is incomplete: %s."
+          "The command succeeded, but what it printed to standard output is incomplete: %s."
               .formatted(output.failure().get()));
       exitCode = ExitCode.FAILED;
     }

@@ -111,7 +111,7 @@ final class RestoreTexts {
     }
     if (check.silent().values().stream().anyMatch(error -> error.contains(TAINTED))) {
       silent.add(
-          "A tainted mount was being disabled or moved when the snapshot was taken. To get its data, restore an earlier snapshot.");
+          "A tainted mount was being disabled or moved when the snapshot was taken. To get its data back, use 'recover' with an earlier snapshot.");
     }
     String where =
         check.unchecked().contains("")
@@ -225,7 +225,7 @@ final class RestoreTexts {
 
   private static String oldVersion(RestorePlan plan) {
     return plan.replacement() instanceof PlainRestore plain && plain.oldVersionFailure().isPresent()
-        ? "Keep the old version '%s' of the seal's key enabled for decryption. Otherwise, the cluster stays sealed after its next restart.\nCheck that before you confirm, because the command's own check failed: %s"
+        ? "This snapshot needs an old version of the seal's key (%s). If that version is disabled, the cluster stays sealed after its next restart.\nMake sure that it is enabled before you confirm. The command couldn't check it: %s"
             .formatted(
                 Printable.line(plan.comparison().origin().seal().keyId()),
                 Printable.line(plain.oldVersionFailure().get()))

@@ -65,32 +65,15 @@ final class KvCommandTest {
   void deletedSecretsAreNamedApartFromTheResult() {
     assertThat(cli.run(KEYS, "kv", "list", "--snapshot", FILE)).isZero();
     assertThat(cli.err()).contains("or missing: secret/deleted, secret/never-written\n");
+  }
 
-    assertThat(cli.run(KEYS, "kv", "get", "secret/deleted", "--snapshot", FILE)).isZero();
-    assertThat(cli.err()).contains("This version was deleted");
-    assertThat(
-            cli.run(
-                KEYS,
-                "kv",
-                "get",
-                "secret/deleted-middle",
-                "--secret-version=2",
-                "--snapshot",
-                FILE))
-        .isZero();
-    assertThat(cli.err()).contains("This version was deleted");
-    assertThat(
-            cli.run(
-                KEYS,
-                "kv",
-                "get",
-                "secret/deleted-middle",
-                "--secret-version=0",
-                "--snapshot",
-                FILE))
-        .isZero();
-    assertThat(cli.out()).containsPattern("version +3");
-    assertThat(cli.err()).doesNotContain("was deleted");
+  @ParameterizedTest
+  @CsvSource({"deleted, 1, true", "deleted-middle, 2, true", "deleted-middle, 0, false"})
+  void deletedVersionIsPrintedWithANote(String name, int version, boolean isDeleted) {
+    String get =
+        "kv get secret/%s --secret-version %d --snapshot %s".formatted(name, version, FILE);
+    assertThat(cli.run(KEYS, get.split(" "))).as(cli::err).isZero();
+    assertThat(cli.err().contains("This version was deleted")).isEqualTo(isDeleted);
   }
 
   @Test

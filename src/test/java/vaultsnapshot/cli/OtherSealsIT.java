@@ -106,7 +106,7 @@ final class OtherSealsIT {
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err()).contains("would stay sealed", "min_decryption_version");
     assertThat(succeed(cli(cluster, Map.of(), "").run(dryRun)).out())
-        .contains("v1' of the seal's key enabled", PREFIX + "ADDR isn't set");
+        .contains("v1). If that version is disabled", PREFIX + "ADDR isn't set");
     unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 1));
     assertThat(succeed(cli(cluster, Map.of(), "").run(restore(snapshot))).out())
         .containsSubsequence("Restored.", "stays sealed after its next restart");

@@ -235,12 +235,11 @@ final class RecoverEnginesIT {
     TestCommandLine cli = new TestCommandLine(variables());
 
     recover(cli, "lone/", file, "no", "--exclude", "lone/issuer/root");
-    assertThat(cli.out()).contains("Until you also recover this engine's issuer/root");
+    assertThat(cli.out()).contains("Also recover lone/issuer/root");
 
     assertThat(recover(cli, "lone/roles/web", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out())
-        .containsSubsequence(
-            "Until you also recover this engine's issuer/root", "[y/N]", "Until you also recover");
+        .containsSubsequence("Also recover lone/issuer/root", "[y/N]", "Also recover");
 
     assertThat(recover(cli, "lone/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out()).doesNotContain("roles/web");

@@ -258,7 +258,7 @@ final class RecoverWholeIT {
 
     assertThat(colleague.run(keys(), "diff", paused)).as(colleague::err).isZero();
     assertThat(colleague.out() + colleague.err())
-        .contains("rate limit quotas, so they aren't compared")
+        .contains("Rate limit quotas aren't compared")
         .doesNotContain("sys/quotas");
 
     assertThat(colleague.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))

@@ -63,7 +63,7 @@ final class TerminalIT {
                     .formatted(get),
                 _ -> "");
     assertThat(output)
-        .contains("its output is incomplete: Bad file", "unwritable: 3", "closed pipe: 0");
+        .contains("standard output is incomplete: Bad file", "unwritable: 3", "closed pipe: 0");
   }
 
   /** People paste all unseal keys at once. */

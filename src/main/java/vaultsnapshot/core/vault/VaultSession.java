@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       throw VaultOperation.CAPABILITIES.missing(node.address(), "list for " + path);
     }
     return names;
+  }
+
+  /** Returns whether the token has a capability, such as {@code update}, on this path. */
+  public boolean may(String capability, String path) throws VaultException, InterruptedException {
+    return !Collections.disjoint(capabilities(path), List.of("root", capability));
   }
 
   /**

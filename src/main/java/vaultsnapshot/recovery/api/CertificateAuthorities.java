@@ -273,8 +273,8 @@ final class CertificateAuthorities implements ApiItems {
         .or(() -> Optional.ofNullable(issuers.get(id)))
         .filter(this::staysMissing)
         .map(old ->
-            "its CA. Until you also recover this engine's %s, the role issues nothing, or another CA signs for it"
-                .formatted(nameInEngine(old)))
+            "its CA. Also recover %s. Until then, the role can't issue certificates, or the engine's new default CA signs them"
+                .formatted(describe(old)))
         .stream()
         .toList();
   }
@@ -286,12 +286,12 @@ final class CertificateAuthorities implements ApiItems {
 
   private Difference withoutCa(StoredIssuer issuer) {
     return Difference.because(
-        "Its CA is missing. Also recover %s below this engine's path."
-            .formatted(nameInEngine(issuer)));
+        "Its CA is missing. Recover it together with %s.".formatted(describe(issuer)));
   }
 
-  private String nameInEngine(StoredIssuer issuer) {
-    return pathOf(issuer).substring(engine.length());
+  private String describe(StoredIssuer issuer) {
+    return pathOf(issuer)
+        + (api.namespace().isEmpty() ? "" : " in the namespace " + api.namespace());
   }
 
   private boolean hasNamesake(StoredIssuer issuer) {

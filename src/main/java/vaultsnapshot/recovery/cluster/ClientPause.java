@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -146,7 +145,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own, Lis
 
   private static void require(VaultSession cluster, String capability, String path)
       throws IOException, InterruptedException {
-    if (Collections.disjoint(cluster.capabilities(path), List.of("root", capability))) {
+    if (!cluster.may(capability, path)) {
       throw new ExplainedException(
           "Your token lacks the capability '%s' on %s. Use an administrator's token."
               .formatted(capability, path));

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.restore;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -55,8 +54,7 @@ public record RestorePlan(
   /** Makes a dry run fail too. Skips the check if the token may not read its capabilities. */
   private static void requirePermission(VaultSession cluster, String path)
       throws IOException, InterruptedException {
-    Optional<List<String>> granted = Task.unlessRefused(() -> cluster.capabilities(path));
-    if (granted.isPresent() && Collections.disjoint(granted.get(), List.of("root", "update"))) {
+    if (!Task.unlessRefused(() -> cluster.may("update", path)).orElse(true)) {
       throw new ExplainedException(
           "Your token may not restore. The cluster was not changed. Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }"
               .formatted(path));

@@ -53,7 +53,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return "This transit key isn't the right one. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot was sealed with another key, set it to both, with a comma."
+    return "This transit key isn't the right one. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot was sealed with another key, list both in any order: KEY1,KEY2."
         .formatted(PREFIX);
   }
 

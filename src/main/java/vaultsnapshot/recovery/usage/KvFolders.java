@@ -27,7 +27,7 @@ final class KvFolders {
   /** The folders of KV v2 engines. A version has the position of its folder in this list. */
   private final List<Folder> folders = new ArrayList<>();
 
-  private final VersionFolders versions;
+  private final KvVersionFolders versions;
 
   /** The engine whose secrets are in {@link #folders} and {@link #versions}. */
   private String currentEngine = "";
@@ -45,7 +45,7 @@ final class KvFolders {
 
   /** Uses the empty file, which the caller closes. */
   KvFolders(StagedFile scratch) {
-    versions = new VersionFolders(scratch);
+    versions = new KvVersionFolders(scratch);
   }
 
   /** Adds the mount if it is a KV engine. */

@@ -66,7 +66,7 @@ final class CertificateAuthoritiesTest {
     assertThat(compare("pki/roles/web").lost())
         .singleElement()
         .asString()
-        .contains("Until you also recover this engine's issuer/root,");
+        .contains("Also recover pki/issuer/root.");
     selected.add("pki/issuer/root");
     assertThat(compare("pki/roles/web").lost()).isEmpty();
   }
@@ -81,7 +81,7 @@ final class CertificateAuthoritiesTest {
     assertThat(compare("pki/roles/web").lost())
         .singleElement()
         .asString()
-        .contains("another CA signs");
+        .contains("new default CA signs");
   }
 
   @Test
@@ -94,7 +94,7 @@ final class CertificateAuthoritiesTest {
     for (String path : List.of("pki/roles/web", "pki/config/issuers")) {
       selected.clear();
       assertThat(compare(path).remarks())
-          .containsExactly("Its CA is missing. Also recover issuer/root below this engine's path.");
+          .containsExactly("Its CA is missing. Recover it together with pki/issuer/root.");
       selected.add("pki/issuer/root");
       assertThat(compare(path)).isEqualTo(Difference.MISSING);
     }

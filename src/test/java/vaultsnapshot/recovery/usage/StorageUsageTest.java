@@ -85,7 +85,7 @@ final class StorageUsageTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 32_768, 100_000})
   void versionsAreFoundInAllBatches(int count) throws IOException {
-    VersionFolders versions = new VersionFolders(scratch);
+    KvVersionFolders versions = new KvVersionFolders(scratch);
     for (int engine = 0; engine < 2; engine++) {
       Random random = new Random(count);
       SortedMap<Long, Optional<Integer>> entries = new TreeMap<>(Long::compareUnsigned);
@@ -109,7 +109,7 @@ final class StorageUsageTest {
 
   @Test
   void versionsLeaveTheMemoryBeforeTheFirstIsAskedFor() throws IOException {
-    VersionFolders versions = new VersionFolders(scratch);
+    KvVersionFolders versions = new KvVersionFolders(scratch);
     for (int i = 0; i < 100_000; i++) {
       versions.add(i, 0);
     }

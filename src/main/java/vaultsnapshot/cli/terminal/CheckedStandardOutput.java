@@ -8,7 +8,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 
 /** Remembers why a write failed, which a {@code PrintStream} hides. */
-public final class StandardOutput extends OutputStream {
+public final class CheckedStandardOutput extends OutputStream {
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile Optional<String> failure = Optional.empty();
 

@@ -20,7 +20,7 @@ import vaultsnapshot.core.stream.StagedFile;
  * which gets no names, only hashes and numbers. The entries are sorted by their hashes too, so each
  * batch is read once.
  */
-final class VersionFolders {
+final class KvVersionFolders {
   private static final int BATCH_SIZE = 32_768;
   private static final int VERSION_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -35,7 +35,7 @@ final class VersionFolders {
   private record Version(long hash, int folder) {}
 
   /** Uses the empty file, which the caller closes. */
-  VersionFolders(StagedFile file) {
+  KvVersionFolders(StagedFile file) {
     this.file = file;
   }
 
