@@ -569,6 +569,7 @@
               <excludes>
                 <exclude>vaultsnapshot/cli/**</exclude>
                 <exclude>vaultsnapshot/recovery/**</exclude>
+                <exclude>vaultsnapshot/stack/**</exclude>
               </excludes>
             </configuration>
           </plugin>

@@ -15,6 +15,7 @@
       <excludes>
         <exclude>vaultsnapshot/cli/**</exclude>
         <exclude>vaultsnapshot/recovery/**</exclude>
+        <exclude>vaultsnapshot/stack/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -15,11 +15,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
-  /** The four folders, and the folders that each may use. */
+  /** The five folders, and the folders that each may use. */
   private static final Map<String, Set<String>> FOLDERS =
       Map.of(
           "lambda", Set.of("lambda", "core"),
-          "cli", Set.of("cli", "recovery", "core"),
+          "cli", Set.of("cli", "stack", "recovery", "core"),
+          "stack", Set.of("stack", "core"),
           "recovery", Set.of("recovery", "core"),
           "core", Set.of("core"));
 
@@ -30,21 +31,29 @@ final class ArchitectureTest {
           "lambda.audit",
           "lambda.check",
           "cli",
-          "cli.setup",
+          "cli.recover",
+          "cli.stack",
+          "cli.inspect",
+          "cli.restore",
+          "cli.backups",
+          "cli.options",
           "cli.selection",
           "cli.terminal",
+          "stack",
           "recovery.recover",
-          "recovery.api",
-          "recovery.pause",
+          "recovery.recover.online",
+          "recovery.recover.paused",
           "recovery.restore",
-          "recovery.diff",
+          "recovery.inspect.diff",
+          "recovery.inspect.usage",
           "recovery.cluster",
-          "recovery.contents.rewrite",
-          "recovery.items",
-          "recovery.usage",
-          "recovery.contents",
-          "recovery.seal",
-          "recovery.format",
+          "recovery.snapshot.edit",
+          "recovery.products",
+          "recovery.snapshot.items",
+          "recovery.snapshot.kv",
+          "recovery.snapshot",
+          "recovery.snapshot.seal",
+          "recovery.snapshot.storage",
           "core.backup",
           "core.catalog",
           "core.s3",

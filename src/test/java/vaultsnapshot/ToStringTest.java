@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Receiver;
-import vaultsnapshot.recovery.contents.Content;
+import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.support.servers.LocalCa;
 
 /** Checks that no {@code toString} method reveals a secret. */

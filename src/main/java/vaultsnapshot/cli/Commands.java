@@ -22,7 +22,22 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
+import vaultsnapshot.cli.backups.ListCommand;
+import vaultsnapshot.cli.backups.SnapshotCommand;
+import vaultsnapshot.cli.backups.SpareKeyCommand;
+import vaultsnapshot.cli.backups.VerifyCommand;
+import vaultsnapshot.cli.inspect.DiffCommand;
+import vaultsnapshot.cli.inspect.KvCommand;
+import vaultsnapshot.cli.inspect.OpenCommand;
+import vaultsnapshot.cli.inspect.UsageCommand;
+import vaultsnapshot.cli.recover.EndPauseCommand;
+import vaultsnapshot.cli.recover.RecoverCommand;
+import vaultsnapshot.cli.restore.RaftCommand;
+import vaultsnapshot.cli.restore.RestoreCommand;
+import vaultsnapshot.cli.stack.CheckCommand;
+import vaultsnapshot.cli.stack.SetupCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.config.VaultVariables;
@@ -43,7 +58,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "Exit codes: 0 success, 1 a damaged snapshot, a missing receipt or a failed",
       "check, 2 wrong arguments or settings, 3 any other failure, 130 Ctrl-C."
     })
-record Commands(CommandContext context) implements Callable<Integer> {
+public record Commands(CommandContext context) implements Callable<Integer> {
   /**
    * These commands change no cluster, so they run also if VAULT_ADDR and BAO_ADDR differ. All
    * others, and so each new one, refuse to guess which cluster the user means.
@@ -67,7 +82,7 @@ record Commands(CommandContext context) implements Callable<Integer> {
           "generate-completion");
 
   /** Runs the command that the arguments name and returns its exit code. */
-  int run(String... arguments) {
+  public int run(String... arguments) {
     return withVersion(commandLine()).execute(arguments);
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.InterruptHandler;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.config.AwsHttpClients;

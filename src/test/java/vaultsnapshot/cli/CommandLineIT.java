@@ -27,6 +27,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;

@@ -43,7 +43,7 @@ public final class CommandLineProcess {
   /** The exit code and output of a run. */
   public record Result(int exitCode, String out, String err) {}
 
-  Result run(String... arguments) {
+  public Result run(String... arguments) {
     return start(arguments).await();
   }
 
@@ -52,7 +52,7 @@ public final class CommandLineProcess {
     return start(lines, arguments).await();
   }
 
-  Running start(List<String> lines, String... arguments) {
+  public Running start(List<String> lines, String... arguments) {
     Running running = start(arguments);
     try (Writer input = running.process().outputWriter()) {
       input.write(String.join("\n", lines) + "\n");
@@ -62,7 +62,7 @@ public final class CommandLineProcess {
     return running;
   }
 
-  Running start(String... arguments) {
+  public Running start(String... arguments) {
     return startWith("-XX:AOTCache=" + startUpCache(), arguments);
   }
 
@@ -131,9 +131,9 @@ public final class CommandLineProcess {
     }
   }
 
-  record Running(Process process, Path out, Path err) {
+  public record Running(Process process, Path out, Path err) {
     /** Sends the signal of Ctrl-C. */
-    Running interrupt() {
+    public Running interrupt() {
       try {
         new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
         return this;
@@ -146,7 +146,7 @@ public final class CommandLineProcess {
     }
 
     /** Waits until the command has printed this text. */
-    void awaitOutput(String text) {
+    public void awaitOutput(String text) {
       Waiting.until(
           "the output '" + text + "'",
           Duration.ofMinutes(TIMEOUT_MINUTES),
@@ -167,7 +167,7 @@ public final class CommandLineProcess {
     }
 
     /** Waits until {@code open} has loaded the snapshot, and returns the server's API. */
-    BaoApi awaitTemporaryServer() throws IOException {
+    public BaoApi awaitTemporaryServer() throws IOException {
       awaitOutput("Press Ctrl-C");
       var variables =
           Pattern.compile("export VAULT_ADDR=(\\S+) VAULT_TOKEN=(\\S+)")
@@ -178,7 +178,7 @@ public final class CommandLineProcess {
       return BaoApi.withoutTls(URI.create(variables.group(1))).withToken(variables.group(2));
     }
 
-    Result await() {
+    public Result await() {
       try {
         if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
           process.destroyForcibly();

@@ -12,7 +12,7 @@ import vaultsnapshot.support.servers.LocalCa;
  * CommandLineProcess}. Use that for signals, other variables of AWS, and commands that write into
  * the current folder.
  */
-record CommandRunner(Map<String, String> variables) {
+public record CommandRunner(Map<String, String> variables) {
   static {
     // AWS's SDK reads the process's own variables, but prefers these.
     LocalAws aws = LocalAws.shared();
@@ -27,12 +27,12 @@ record CommandRunner(Map<String, String> variables) {
     System.setProperty("javax.net.ssl.trustStorePassword", LocalCa.TRUST_STORE_PASSWORD);
   }
 
-  Result run(String... arguments) {
+  public Result run(String... arguments) {
     return answer(List.of(), arguments);
   }
 
   /** Runs a command with these lines on standard input. */
-  Result answer(List<String> lines, String... arguments) {
+  public Result answer(List<String> lines, String... arguments) {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(variables);
     TestCommandLine cli = new TestCommandLine(all);

@@ -10,10 +10,10 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import mockwebserver3.RecordedRequest;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 
 /** Answers as AWS KMS does, with the recorded keys of a former test cluster. */
-final class FakeKms implements AutoCloseable {
+public final class FakeKms implements AutoCloseable {
   private final MockWebServer server = new MockWebServer();
   private volatile Predicate<String> refused = _ -> false;
   private volatile String error = "";
@@ -23,7 +23,7 @@ final class FakeKms implements AutoCloseable {
    *
    * @param recorded a file beside the recorded snapshots, with each wrapped key and its plaintext
    */
-  FakeKms(String recorded) throws IOException {
+  public FakeKms(String recorded) throws IOException {
     JsonObject answers = OpenableSnapshots.json(recorded).getAsJsonObject("awskms");
     server.setDispatcher(
         new Dispatcher() {
@@ -45,13 +45,13 @@ final class FakeKms implements AutoCloseable {
   }
 
   /** Answers with this type of error for some ciphertexts, which are in base64. */
-  void refuse(Predicate<String> ciphertexts, String type) {
+  public void refuse(Predicate<String> ciphertexts, String type) {
     error = type;
     refused = ciphertexts;
   }
 
   /** Returns the variables that make the command use this server. */
-  Map<String, String> environment() {
+  public Map<String, String> environment() {
     return Map.of("AWS_ENDPOINT_URL_KMS", server.url("/").toString());
   }
 

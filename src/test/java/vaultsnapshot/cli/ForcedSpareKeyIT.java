@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.fakes.RefusingPort;
 
 /** KMS's answers decide whether a spare key may be used. No real KMS gives them on request. */

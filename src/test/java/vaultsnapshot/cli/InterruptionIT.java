@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
@@ -121,7 +122,7 @@ final class InterruptionIT {
   void interruptedPauseIsReportedInPlainWords() throws IOException {
     vault.answer(FakeVault.SNAPSHOT + "-force", json(204, ""));
     Running running = restore(vault.address());
-    running.awaitOutput(PauseTexts.stage(Stage.APPLYING));
+    running.awaitOutput(StageTexts.stage(Stage.APPLYING));
     Result result = running.interrupt().await();
     assertThat(result.exitCode()).as(result.err()).isEqualTo(INTERRUPTED);
     assertThat(result.err())

@@ -8,12 +8,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.Stage;
 
 /** Runs commands in the test's JVM and keeps the output of the last one. */
-final class TestCommandLine {
+public final class TestCommandLine {
   private final Map<String, String> variables;
   private Consumer<String> listener = _ -> {};
   private final ByteArrayOutputStream out =
@@ -26,12 +27,12 @@ final class TestCommandLine {
       };
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-  TestCommandLine(Map<String, String> variables) {
+  public TestCommandLine(Map<String, String> variables) {
     this.variables = Map.copyOf(variables);
   }
 
   /** Runs an action on the command's thread whenever it prints this text. */
-  void when(String text, Runnable action) {
+  public void when(String text, Runnable action) {
     listener =
         listener.andThen(printed -> {
           if (printed.contains(text)) {
@@ -41,17 +42,17 @@ final class TestCommandLine {
   }
 
   /** Runs an action on the command's thread whenever a restore reaches this stage. */
-  void when(Stage stage, Runnable action) {
-    when(PauseTexts.stage(stage), action);
+  public void when(Stage stage, Runnable action) {
+    when(StageTexts.stage(stage), action);
   }
 
   /** Runs a command with these lines on standard input, and returns its exit code. */
-  int run(List<String> answers, String... arguments) {
+  public int run(List<String> answers, String... arguments) {
     String lines = answers.isEmpty() ? "" : String.join("\n", answers) + "\n";
     return run(new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)), arguments);
   }
 
-  int run(InputStream input, String... arguments) {
+  public int run(InputStream input, String... arguments) {
     out.reset();
     err.reset();
     return new Commands(
@@ -65,11 +66,11 @@ final class TestCommandLine {
         .run(arguments);
   }
 
-  String out() {
+  public String out() {
     return out.toString(StandardCharsets.UTF_8);
   }
 
-  String err() {
+  public String err() {
     return err.toString(StandardCharsets.UTF_8);
   }
 }

@@ -11,14 +11,14 @@ import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 
 /** Writes one secret after the other, and remembers those that the cluster confirmed. */
-final class WritingClient implements AutoCloseable {
+public final class WritingClient implements AutoCloseable {
   private final List<String> confirmed = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> writing;
   private final String folder;
   private volatile boolean stopped;
 
   /** Starts to write to all nodes in turn, into a folder of a KV v1 engine. */
-  WritingClient(LocalCluster cluster, String folder) {
+  public WritingClient(LocalCluster cluster, String folder) {
     this.folder = folder;
     List<BaoApi> nodes =
         cluster.nodes().stream()
@@ -40,7 +40,7 @@ final class WritingClient implements AutoCloseable {
   }
 
   /** Stops, and checks that the cluster has all confirmed writes. */
-  void assertNothingIsLost(BaoApi admin) {
+  public void assertNothingIsLost(BaoApi admin) {
     close();
     assertThat(confirmed).isNotEmpty().isSubsetOf(admin.list(folder));
   }

@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.seal.EnteredKeys;
-import vaultsnapshot.recovery.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /**
  * Reads keys from standard input until they open something. On a terminal, it hides them and asks

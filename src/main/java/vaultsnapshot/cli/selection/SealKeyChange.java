@@ -11,8 +11,8 @@ import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.contents.SnapshotOrigin;
-import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
  * Compares the key of a snapshot's seal with that of earlier snapshots.

@@ -11,15 +11,15 @@ import java.util.Set;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.contents.SpareKeyMaker;
-import vaultsnapshot.recovery.contents.SpareKeys;
-import vaultsnapshot.recovery.seal.Seal;
-import vaultsnapshot.recovery.seal.SealKeyUnwrapper;
-import vaultsnapshot.recovery.seal.SealServices;
-import vaultsnapshot.recovery.seal.UnavailableKeyException;
-import vaultsnapshot.recovery.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
+import vaultsnapshot.recovery.snapshot.SpareKeys;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /**
  * Decrypts the snapshots of one command with the keys that unseal their clusters. It asks for keys

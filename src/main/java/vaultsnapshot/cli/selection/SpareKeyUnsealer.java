@@ -16,10 +16,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.contents.SpareKeys;
-import vaultsnapshot.recovery.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SpareKeys;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /** Finds a command's spare keys, and asks for the recovery keys. Closing it erases them. */
 final class SpareKeyUnsealer implements AutoCloseable {

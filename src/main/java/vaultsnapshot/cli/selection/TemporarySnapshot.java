@@ -7,7 +7,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.recovery.contents.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
 /** A verified and unpacked copy of a snapshot in a temporary file. Closing it deletes the file. */
 public final class TemporarySnapshot implements AutoCloseable {

@@ -23,6 +23,8 @@ public record CommandContext(
     PrintStream err,
     boolean terminal,
     InstantSource clock) {
+  public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
+
   /** Prints a line of the command's result. */
   public void print(String line) {
     out.println(line);

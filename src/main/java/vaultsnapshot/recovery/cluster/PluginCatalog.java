@@ -9,7 +9,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
-import vaultsnapshot.recovery.contents.rewrite.Plugin;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
 /** The plugins of a cluster, built in or registered. */
 public final class PluginCatalog implements Plugin.Catalog {

@@ -11,7 +11,7 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.contents.rewrite.LostMount;
+import vaultsnapshot.recovery.snapshot.edit.LostMount;
 
 /**
  * Checks the nodes that aren't active. Those of OpenBao answer reads themselves, and keep their

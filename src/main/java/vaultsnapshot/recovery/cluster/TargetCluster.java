@@ -22,8 +22,8 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
-import vaultsnapshot.recovery.contents.SnapshotOrigin;
-import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
  * The cluster whose data a restore replaces.

@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.api.ApiItems;
-import vaultsnapshot.recovery.api.EngineSettings;
-import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.LiveEngine;
-import vaultsnapshot.recovery.api.MissingEngine;
-import vaultsnapshot.recovery.api.MovedMount;
-import vaultsnapshot.recovery.api.RecoveryRequest;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.KvMount;
-import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
-import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.Namespace;
+import vaultsnapshot.recovery.recover.online.ApiItems;
+import vaultsnapshot.recovery.recover.online.EngineSettings;
+import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.LiveEngine;
+import vaultsnapshot.recovery.recover.online.MissingEngine;
+import vaultsnapshot.recovery.recover.online.MovedMount;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
 
 /**
  * Plans the items of one engine that come back through the API.
@@ -67,7 +66,7 @@ record ApiPlanner(
           "A CA or its key keeps its name. With --to, change only the engine.");
     }
     ApiItems items = reader.read(selection, live);
-    live.requireType(KvMount.engine(engine.description()), selection.path());
+    live.requireType(engine.kind(), selection.path());
     if (!live.exists()) {
       plan.addEngine(new MissingEngine(api, engine, live.path(), prefix + live.path()));
     } else if (engine.hasUserData()) {

@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Receiver;
-import vaultsnapshot.recovery.api.ApiItems;
-import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Selection;
+import vaultsnapshot.recovery.recover.online.ApiItems;
+import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.Selection;
 
 /**
  * Items whose paths the user types with their namespace, as {@code diff} prints them.

@@ -9,15 +9,15 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.api.LiveEngine;
-import vaultsnapshot.recovery.api.RecoveryRequest;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
-import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.Namespace;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.rewrite.LostMount;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.recover.online.LiveEngine;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.LostMount;
 
 /**
  * Decides how each path comes back: through the API where that is exact, otherwise as its records,

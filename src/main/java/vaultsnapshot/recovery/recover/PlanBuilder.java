@@ -19,18 +19,18 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.api.ApiItems;
-import vaultsnapshot.recovery.api.Difference;
-import vaultsnapshot.recovery.api.Difference.State;
-import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.MissingEngine;
-import vaultsnapshot.recovery.api.RecoveryRequest;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
-import vaultsnapshot.recovery.contents.rewrite.LostMount;
-import vaultsnapshot.recovery.pause.MergedItem;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Decision;
+import vaultsnapshot.recovery.recover.online.ApiItems;
+import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.online.Difference.State;
+import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.MissingEngine;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.recover.paused.MergedItem;
+import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
+import vaultsnapshot.recovery.snapshot.edit.LostMount;
 
 /** Compares items of a snapshot with the live cluster, and collects the plan. It writes nothing. */
 final class PlanBuilder {

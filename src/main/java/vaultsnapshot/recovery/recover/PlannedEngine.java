@@ -4,7 +4,7 @@ import java.io.IOException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.api.LiveEngine;
+import vaultsnapshot.recovery.recover.online.LiveEngine;
 
 /**
  * The live engine that a plan writes to.

@@ -17,14 +17,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.api.Difference;
-import vaultsnapshot.recovery.api.Difference.State;
-import vaultsnapshot.recovery.contents.rewrite.RecordChange;
-import vaultsnapshot.recovery.diff.FieldChange;
-import vaultsnapshot.recovery.format.StoredJson;
-import vaultsnapshot.recovery.items.ItemPart;
-import vaultsnapshot.recovery.items.RecordType;
-import vaultsnapshot.recovery.items.StoredItem;
+import vaultsnapshot.recovery.inspect.diff.FieldChange;
+import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.online.Difference.State;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * Compares the records of an item in an older snapshot with those that the cluster has now, and

@@ -17,18 +17,18 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.api.Difference;
-import vaultsnapshot.recovery.api.RecoveryRequest;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.Namespace;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.rewrite.LostMount;
-import vaultsnapshot.recovery.format.EntryReader;
-import vaultsnapshot.recovery.items.RecordNames;
-import vaultsnapshot.recovery.items.StoredItem;
-import vaultsnapshot.recovery.pause.MergedItem;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.recover.paused.MergedItem;
+import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.LostMount;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** Plans the items that come back as their stored records. That needs no code for each engine. */
 final class RecordPlanner {

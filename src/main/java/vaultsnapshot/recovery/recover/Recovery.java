@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.Polling;
-import vaultsnapshot.recovery.api.Difference;
-import vaultsnapshot.recovery.api.Difference.State;
-import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.MissingEngine;
-import vaultsnapshot.recovery.api.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.online.Difference.State;
+import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.MissingEngine;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
 
 /** Writes the items of a confirmed plan through the API, and checks each. */
 public final class Recovery {

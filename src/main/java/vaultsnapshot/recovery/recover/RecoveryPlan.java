@@ -7,15 +7,15 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.api.Difference;
-import vaultsnapshot.recovery.api.MissingEngine;
-import vaultsnapshot.recovery.api.RecoveryRequest;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.rewrite.LostMount;
-import vaultsnapshot.recovery.pause.MergedItem;
-import vaultsnapshot.recovery.pause.PausePlan;
-import vaultsnapshot.recovery.pause.PresentCluster;
+import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.online.MissingEngine;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.recover.paused.MergedItem;
+import vaultsnapshot.recovery.recover.paused.PausePlan;
+import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.LostMount;
 
 /**
  * What {@code recover} will do with one snapshot. It contains paths and differences, but no values.

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.recovery.api.Difference;
+import vaultsnapshot.recovery.recover.online.Difference;
 
 /**
  * What {@link Recovery} has written.

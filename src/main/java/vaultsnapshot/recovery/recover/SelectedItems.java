@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Step;
-import vaultsnapshot.recovery.api.ApiItems;
-import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.Selection;
+import vaultsnapshot.recovery.recover.online.ApiItems;
+import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.Selection;
 
 /**
  * The items of an engine that a path selects.

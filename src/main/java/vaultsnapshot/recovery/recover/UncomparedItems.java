@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.Mount;
-import vaultsnapshot.recovery.contents.Namespace;
-import vaultsnapshot.recovery.format.EntryReader;
-import vaultsnapshot.recovery.items.RecordName;
-import vaultsnapshot.recovery.items.RecordNames;
-import vaultsnapshot.recovery.items.RecordType.Form;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
  * Finds the items of a folder that the API's way doesn't reach. Comparing them would take a

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.contents.ServerVersion;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 
 /**
  * A {@code vault} or {@code bao} program on this machine.

@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.restore;
 
-import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /** What the user has said about the cluster that a snapshot comes from. */
 public enum OldCluster {

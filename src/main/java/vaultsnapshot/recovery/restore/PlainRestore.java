@@ -5,9 +5,9 @@ import java.io.InputStream;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
-import vaultsnapshot.recovery.seal.Seal;
-import vaultsnapshot.recovery.seal.SealServices;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
 
 /**
  * Restores a snapshot as it is. Afterwards, the cluster has the snapshot's keys and tokens.

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
-import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** The data that replaces that of a cluster: a snapshot as it is, or rewritten for the cluster. */
 public interface Replacement {

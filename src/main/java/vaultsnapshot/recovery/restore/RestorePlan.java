@@ -14,8 +14,8 @@ import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.contents.rewrite.AuditDevices;
-import vaultsnapshot.recovery.contents.rewrite.Plugin;
+import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
 /**
  * What {@code restore} will do. Computing it changes nothing.

@@ -1,11 +1,11 @@
 package vaultsnapshot.recovery.restore;
 
 import java.io.IOException;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.rewrite.Plugin;
-import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
-import vaultsnapshot.recovery.contents.rewrite.RewrittenArchive;
-import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /**
  * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its own

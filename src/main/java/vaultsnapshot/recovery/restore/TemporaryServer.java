@@ -30,10 +30,10 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.SealedSnapshot;
-import vaultsnapshot.recovery.contents.rewrite.RewriteReport;
-import vaultsnapshot.recovery.contents.rewrite.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /**
  * A server on this machine that contains a snapshot and contacts no other system. Closing it ends

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.s3.FakeBucket;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 
 final class SpareKeyCheckTest {
   private static final String KEY = "prod/spare-keys/first.json";

@@ -16,7 +16,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
-import vaultsnapshot.recovery.contents.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class TargetClusterTest {

@@ -20,14 +20,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.api.ApiItems;
-import vaultsnapshot.recovery.api.Difference;
-import vaultsnapshot.recovery.api.Difference.State;
-import vaultsnapshot.recovery.api.Item;
-import vaultsnapshot.recovery.api.RecoveryRequest;
-import vaultsnapshot.recovery.api.Selection;
-import vaultsnapshot.recovery.contents.MissingFromSnapshotException;
 import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
+import vaultsnapshot.recovery.recover.online.ApiItems;
+import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.online.Difference.State;
+import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */

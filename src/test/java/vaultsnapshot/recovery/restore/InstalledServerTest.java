@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.contents.ServerVersion;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 
 final class InstalledServerTest {
   private static final ServerVersion OPENBAO = version(true, "2.7.2");

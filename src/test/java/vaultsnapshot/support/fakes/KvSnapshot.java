@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import vaultsnapshot.core.archive.ArchiveWriter;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.contents.KvMount;
-import vaultsnapshot.recovery.contents.KvNames;
-import vaultsnapshot.recovery.contents.KvVersions;
-import vaultsnapshot.recovery.contents.Namespace;
-import vaultsnapshot.recovery.contents.OpenSnapshot;
-import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.format.EntryReader;
-import vaultsnapshot.recovery.format.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
 /**
  * The recorded {@code snapshot.snap} with any number of further KV v2 secrets, each in two entries.

@@ -41,8 +41,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.contents.OpenableSnapshots;
-import vaultsnapshot.recovery.seal.Seal;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
  * Answers what a restore and a pause ask, in a time that only passes while they wait. It is for the

@@ -1,0 +1,92 @@
+package vaultsnapshot.cli.backups;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.SnapshotPage;
+import vaultsnapshot.core.catalog.SnapshotPageReader;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/** Lists the stored snapshots. */
+@Command(
+    name = "list",
+    mixinStandardHelpOptions = true,
+    header = "List the snapshots in S3, newest first.")
+public final class ListCommand implements Callable<Integer> {
+  private final CommandContext context;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = {
+        "List only snapshots since a UTC date or time, such as",
+        "2026-11-22 or 2026-11-22T02:00:00Z."
+      })
+  private Optional<Instant> since = Optional.empty();
+
+  @Option(
+      names = "--limit",
+      paramLabel = "NUMBER",
+      defaultValue = "20",
+      description = "List at most this many snapshots (default: ${DEFAULT-VALUE}).")
+  private int limit;
+
+  @Option(
+      names = "--from",
+      paramLabel = "SNAPSHOT",
+      description = "Start at this snapshot. Each page ends with the start of the next one.")
+  private Optional<String> from = Optional.empty();
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  public ListCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (limit < 1) {
+      throw new InvalidInputException("--limit", "got " + limit + ". Use 1 or more");
+    }
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      Optional<SnapshotName> first =
+          from.isPresent() ? Optional.of(store.name(from.get())) : Optional.empty();
+      SnapshotPage page =
+          new SnapshotPageReader(store.catalog(), store.settings().cluster())
+              .page(since, first, limit);
+      context.print(json ? page.toJson().strip() : text(page));
+      String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
+      note.lines().forEach(context::note);
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  private static String text(SnapshotPage page) {
+    TextTable table =
+        new TextTable(2, 3).row("TIME", "KEPT UNTIL", "BYTES", "INDEX", "STATE", "KEY");
+    for (SnapshotPage.Entry entry : page.entries()) {
+      Optional<String> lastDay =
+          entry.keptUntil().map(end -> end.toString().replaceFirst("T.*", ""));
+      table.row(
+          entry.takenAt().toString(),
+          lastDay.or(entry::retention).orElse("newest"),
+          Long.toString(entry.sizeBytes()),
+          entry.raftIndex().map(index -> Long.toString(index)).orElse("?"),
+          entry.unverifiedReason().orElse("verified"),
+          entry.key());
+    }
+    String more = page.next().map(". For the next page, add --from "::concat).orElse("");
+    return "%s\n%s of %s%s".formatted(table.text(), page.entries().size(), page.total(), more);
+  }
+}

@@ -1,0 +1,76 @@
+package vaultsnapshot.cli.backups;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.backup.Backup;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.backup.RunDependencies;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.s3.S3Clients;
+import vaultsnapshot.core.telemetry.Log;
+
+/** Takes a backup from the command line, with the user's own token and AWS credentials. */
+public final class ManualBackup {
+  private ManualBackup() {}
+
+  /**
+   * Takes a backup now and stores it with {@code label} in its name.
+   *
+   * @param quiet whether to print no log lines to standard error
+   */
+  public static Receipt take(CommandContext context, String label, boolean quiet)
+      throws InvalidInputException, BackupException, InterruptedException {
+    Environment environment = context.environment();
+    Settings settings = Settings.read(environment);
+    ClusterSecret secret = VaultVariables.read(environment);
+    environment.problems().throwIfAny("Settings");
+    CatalogConnection.requireRegion();
+    Instant deadline = Deadlines.transfer();
+    try (S3Client s3 = S3Clients.build(settings.storage());
+        ProgressLine progress = new ProgressLine(context)) {
+      if (context.terminal() && !quiet) {
+        context.note("Taking a snapshot of " + settings.storage().cluster() + ".");
+      }
+      PrintStream log =
+          quiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
+      RunDependencies dependencies =
+          new RunDependencies(
+              settings,
+              _ -> secret,
+              new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
+              PartBuffers.forHeap(),
+              context.terminal()
+                  ? Log.toPeople(log, context.clock())
+                  : Log.to(log, context.clock()),
+              progress,
+              context.clock(),
+              Thread::sleep,
+              context.temporaryFolder());
+      BackupRequest request =
+          new BackupRequest(
+              BackupRequest.Action.BACKUP,
+              context.clock().instant(),
+              Optional.empty(),
+              Optional.of(label),
+              UUID.randomUUID().toString());
+      return new Backup(dependencies).run(request, deadline, deadline.plus(Deadlines.CLEANUP));
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package vaultsnapshot.cli.backups;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.options.SnapshotArgument;
+import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotInBucket;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.catalog.VerificationReport;
+import vaultsnapshot.core.catalog.VerificationReport.Finding;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/** Checks snapshots in S3 or in a file. */
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    header = "Check snapshots in S3 or in a file.",
+    description =
+        "The command reads each snapshot completely. It compares snapshots in S3 with their receipts and with S3's checksums.")
+public final class VerifyCommand implements Callable<Integer> {
+  private static final String DELETED =
+      "Something deleted the snapshot, but not its receipt. To bring the snapshot back, follow docs/operations.md. If you deleted it on purpose, delete the receipt too";
+
+  private final CommandContext context;
+
+  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = {
+        "Check all snapshots since a UTC date or time, such as",
+        "2026-11-22 or 2026-11-22T02:00:00Z."
+      })
+  private Optional<Instant> since = Optional.empty();
+
+  @Option(names = "--all", description = "Check all snapshots.")
+  private boolean all;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Option(
+      names = "--decrypt",
+      description = "Test whether the unseal keys decrypt every entry. Shows no secrets.")
+  private boolean decrypt;
+
+  @Option(
+      names = "--without-kms",
+      description = "With --decrypt: use only a spare key and the recovery keys, as a rehearsal.")
+  private boolean withoutKms;
+
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
+  public VerifyCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (decrypt) {
+      if (all || json || since.isPresent()) {
+        throw new InvalidInputException(
+            "--decrypt", "can't be combined with --all, --since or --json");
+      }
+      return decrypt();
+    }
+
+    if (withoutKms || spareKey.file().isPresent()) {
+      throw new InvalidInputException("--without-kms and --spare-key", "need --decrypt");
+    }
+    boolean hasNoReceipt =
+        SnapshotFile.find(chosen.value()).isPresent()
+            || CatalogConnection.foreignKey(chosen.value()).isPresent();
+    VerificationReport report =
+        new VerificationReport(hasNoReceipt ? List.of(print(verifyAlone())) : verifyStored());
+    if (json) {
+      context.print(report.toJson().strip());
+    }
+    return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+  }
+
+  private Finding verifyAlone() throws IOException, InterruptedException {
+    SelectedSnapshot selected = SnapshotSelector.select(context, chosen.value());
+    try (selected) {
+      VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
+      return new Finding(
+          selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
+    } catch (DamagedArchiveException damaged) {
+      List<String> problems = List.of(damaged.getMessage());
+      return new Finding(selected.location(), selected.sizeBytes(), Optional.empty(), problems);
+    }
+  }
+
+  private List<Finding> verifyStored() throws IOException, InterruptedException {
+    try (CatalogConnection store = CatalogConnection.openFor(context, chosen.value())) {
+      List<Finding> findings = new ArrayList<>();
+      List<SnapshotName> selected = select(store);
+      for (SnapshotName name : findDeleted(store, selected)) {
+        findings.add(print(new Finding(name.key(), 0, Optional.empty(), List.of(DELETED))));
+      }
+      for (SnapshotName name : selected) {
+        findings.add(print(verify(store, name)));
+      }
+      return findings;
+    }
+  }
+
+  private int decrypt() throws IOException, InterruptedException {
+
+    try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
+        TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
+        OpenSnapshot opened =
+            withoutKms
+                ? unsealer.unsealWithSpareKey(file.read())
+                : unsealer.unseal(file.read(), "unseal key")) {
+      opened.decryptAll().forEach((kind, count) -> context.print(count + " entries " + kind));
+    }
+    return ExitCode.SUCCESS;
+  }
+
+  private List<SnapshotName> select(CatalogConnection store)
+      throws IOException, InterruptedException {
+    if (!all && since.isEmpty()) {
+      return List.of(SnapshotSelector.name(context, store, chosen.value()));
+    }
+    List<ListedSnapshot> listed =
+        store.catalog().since(since.orElse(Instant.MIN), store.catalog().list());
+    if (listed.isEmpty()) {
+      throw new ExplainedException(store.notFound());
+    }
+    return listed.stream().map(ListedSnapshot::name).toList();
+  }
+
+  /** Finds the snapshots that would have been selected too, or instead, if they still existed. */
+  private List<SnapshotName> findDeleted(CatalogConnection store, List<SnapshotName> selected)
+      throws IOException, InterruptedException {
+    boolean several = all || since.isPresent();
+    Optional<Instant> until =
+        several ? Optional.of(Instant.MAX) : SnapshotSelector.until(chosen.value());
+    if (until.isEmpty()) {
+      return List.of();
+    }
+    Instant from = several ? since.orElse(Instant.MIN) : selected.getFirst().scheduledAt();
+    return store.catalog().findDeleted().stream()
+        .filter(name -> !name.scheduledAt().isBefore(from))
+        .filter(name -> !name.scheduledAt().isAfter(until.get()))
+        .filter(name -> several || !name.beforeRestore())
+        .toList();
+  }
+
+  private Finding verify(CatalogConnection store, SnapshotName name)
+      throws IOException, InterruptedException {
+    BucketObject version = SnapshotInBucket.select(store, name.key()).version();
+    try (ProgressLine progress = new ProgressLine(context)) {
+      return new StoredSnapshotCheck(
+              store.catalog().until(Deadlines.transfer()),
+              progress.forStage(name.stamp(), version.sizeBytes()))
+          .check(name, version);
+    }
+  }
+
+  private Finding print(Finding finding) {
+    if (!json) {
+      context.print((finding.problems().isEmpty() ? "good  " : "BAD   ") + finding.key());
+      finding.problems().forEach(problem -> context.print("      " + problem));
+    }
+    return finding;
+  }
+}

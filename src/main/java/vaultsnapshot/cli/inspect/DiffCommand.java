@@ -1,0 +1,287 @@
+package vaultsnapshot.cli.inspect;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.inspect.DiffTexts.Interval;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.options.SecretPath;
+import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotInBucket;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/** Shows what differs between snapshots, or between a snapshot and the running cluster. */
+@Command(
+    name = "diff",
+    mixinStandardHelpOptions = true,
+    header = "Show what was added, changed or deleted, and when.",
+    description = "You need the unseal keys. The output contains paths and names, but no secrets.")
+public final class DiffCommand implements Callable<Integer> {
+  /** The time in a name selects its snapshot if the download began at most this much later. */
+  private static final Duration MAX_START = Duration.ofMinutes(5).minusSeconds(1);
+
+  private final CommandContext context;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      arity = "0..1",
+      description = SnapshotSelector.DESCRIPTION)
+  private Optional<String> from = Optional.empty();
+
+  @Parameters(
+      index = "1",
+      paramLabel = "TO",
+      arity = "0..1",
+      description = "Compare with this snapshot (default: the running cluster).")
+  private Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = "Count the changes up to each snapshot since a UTC date or time.")
+  private Optional<Instant> since = Optional.empty();
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description = "Show only this item or folder, such as secret/app/db.")
+  private String path = "";
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
+  /** The seal whose keys the user has given. */
+  private Optional<Seal> knownSeal = Optional.empty();
+
+  public DiffCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (since.isPresent() == from.isPresent()) {
+      throw new InvalidInputException(
+          "Arguments",
+          since.isPresent()
+              ? "a snapshot and --since can't be used together"
+              : "nothing to compare. Name one or two snapshots, or add --since TIME");
+    }
+    try (SnapshotUnsealer unsealer = spareKey.unsealer(context)) {
+      if (since.isPresent()) {
+        return history(since.get(), unsealer);
+      }
+      Interval interval =
+          to.isPresent()
+              ? betweenSnapshots(from.orElseThrow(), to.get(), unsealer)
+              : withCluster(from.orElseThrow(), unsealer);
+      new DiffTexts(context, scope(), json).printChanges(interval);
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  private Scope scope() {
+    return new Scope(context.namespace().isEmpty() ? "" : context.namespace() + "/", path);
+  }
+
+  private Interval betweenSnapshots(String first, String second, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    // A wrong argument must show before the first download.
+    try (SelectedSnapshot one = SnapshotSelector.select(context, first);
+        SelectedSnapshot other = SnapshotSelector.select(context, second)) {
+      context.note("From: " + one.location());
+      context.note("To:   " + other.location());
+      try (TemporarySnapshot fromFile = TemporarySnapshot.copy(context, one);
+          TemporarySnapshot toFile = TemporarySnapshot.copy(context, other)) {
+        SealedSnapshot before = fromFile.read();
+        SealedSnapshot after = toFile.read();
+        boolean backwards = before.takenAt().isAfter(after.takenAt());
+        try (OpenSnapshot newer = open(backwards ? before : after, Optional.empty(), unsealer);
+            OpenSnapshot older = open(backwards ? after : before, Optional.of(newer), unsealer)) {
+          SnapshotDiff diff = backwards ? compare(newer, older) : compare(older, newer);
+          return new Interval(one.location(), other.location(), diff.to(), diff);
+        }
+      }
+    }
+  }
+
+  private Interval withCluster(String first, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    try (VaultClient vault = ClusterLogin.connect(context);
+        SelectedSnapshot selected = SnapshotSelector.select(context, first);
+        StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
+      VaultSession cluster = ClusterLogin.logIn(context, vault);
+      String address = cluster.node().address().toString();
+      context.note("From: " + selected.location());
+      context.note("To:   the running cluster at " + address);
+      try (OpenSnapshot present = PresentData.read(context, cluster, file, unsealer);
+          TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
+          OpenSnapshot older = open(fromFile.read(), Optional.of(present), unsealer)) {
+        SnapshotDiff diff = compare(older, present);
+        return new Interval(selected.location(), address, diff.to(), diff);
+      }
+    }
+  }
+
+  private SnapshotDiff compare(OpenSnapshot before, OpenSnapshot after) throws IOException {
+    String namespace = scope().namespace();
+    if (!namespace.isEmpty() && !before.namespaces().contains(namespace)) {
+      after.namespace(context.namespace()); // Explains that it doesn't exist.
+    }
+    return SnapshotDiff.between(before, after, scope());
+  }
+
+  /** Prints a line for each snapshot since a time. It keeps only two of them at once. */
+  private int history(Instant start, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    List<Interval> intervals = new ArrayList<>();
+    int exitCode = ExitCode.SUCCESS;
+    Optional<Stored> newer = Optional.empty();
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      List<ListedSnapshot> snapshots = newestFirst(store, start);
+      context.note(DiffTexts.download(snapshots));
+      for (int i = 0; i < snapshots.size(); i++) {
+        ListedSnapshot listed = snapshots.get(i);
+        context.note("Reading snapshot %d of %d.".formatted(i + 1, snapshots.size()));
+        Stored older;
+        try {
+          older = read(store, listed, newer.map(Stored::snapshot), unsealer);
+        } catch (DamagedArchiveException damaged) {
+          context.note("Left out: %s. %s".formatted(listed.name().key(), damaged.getMessage()));
+          exitCode = ExitCode.DAMAGED;
+          continue;
+        }
+        Optional<Stored> later = newer;
+        newer = Optional.of(older);
+        if (later.isPresent()) {
+          try (Stored end = later.get()) {
+            SnapshotDiff diff = SnapshotDiff.between(older.snapshot(), end.snapshot(), scope());
+            intervals.addFirst(
+                new Interval(older.file().location(), end.file().location(), end.time(), diff));
+          }
+        }
+      }
+    } finally {
+      if (newer.isPresent()) {
+        newer.get().close();
+      }
+    }
+    new DiffTexts(context, scope(), json).printHistory(intervals);
+    return exitCode;
+  }
+
+  /** Returns the snapshots since a time, and the one before them, in which the changes start. */
+  private List<ListedSnapshot> newestFirst(CatalogConnection store, Instant start)
+      throws IOException, InterruptedException {
+    List<ListedSnapshot> all = store.catalog().list();
+    if (all.isEmpty()) {
+      throw new ExplainedException(store.notFound());
+    }
+    List<ListedSnapshot> chosen = new ArrayList<>();
+    for (ListedSnapshot listed : all) {
+      // A time never selects the backups that restore takes.
+      if (listed.name().beforeRestore()) {
+        continue;
+      }
+      if (listed.isArchived()) {
+        context.note("Left out: %s is archived in S3.".formatted(listed.name().key()));
+      } else {
+        chosen.add(listed);
+      }
+      if (listed.name().scheduledAt().isBefore(start)) {
+        break;
+      }
+    }
+    if (chosen.size() < 2) {
+      throw new ExplainedException(
+          "There are no two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: vault-snapshot diff newest"
+              .formatted(start));
+    }
+    return chosen;
+  }
+
+  /**
+   * A decrypted snapshot from the bucket.
+   *
+   * @param time the time that selects it
+   */
+  private record Stored(TemporarySnapshot file, OpenSnapshot snapshot, Instant time)
+      implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      snapshot.close();
+      file.close();
+    }
+  }
+
+  private Stored read(
+      CatalogConnection store,
+      ListedSnapshot listed,
+      Optional<OpenSnapshot> newer,
+      SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    SelectedSnapshot selected = SnapshotInBucket.select(store, listed.name().key());
+    Instant named = listed.name().scheduledAt();
+    // If Lambda delivered the event late, the time in the name selects an earlier snapshot.
+    Instant time = selected.takenAt().filter(named.plus(MAX_START)::isBefore).orElse(named);
+    TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
+    try {
+      return new Stored(file, open(file.read(), newer, unsealer), time);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      file.close();
+      throw failure;
+    }
+  }
+
+  /** After a rekey, the old keys may be gone, but a newer snapshot still opens an older one. */
+  private OpenSnapshot open(
+      SealedSnapshot snapshot, Optional<OpenSnapshot> newer, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    Seal seal = snapshot.seal();
+    if (newer.isPresent() && knownSeal.filter(seal::opens).isEmpty()) {
+      try {
+        return unsealer.unsealWith(snapshot, newer.get());
+      } catch (ExplainedException failure) {
+        if (!SealedSnapshot.OTHER_CLUSTER.equals(failure.getMessage())) {
+          throw failure;
+        }
+        context.note("The snapshot of %s needs other keys.".formatted(snapshot.takenAt()));
+      }
+    }
+    OpenSnapshot opened = unsealer.unseal(snapshot, "unseal key");
+    knownSeal = Optional.of(seal);
+    return opened;
+  }
+}

@@ -1,0 +1,244 @@
+package vaultsnapshot.cli.inspect;
+
+import static java.time.temporal.ChronoUnit.DAYS;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.Change.Kind;
+import vaultsnapshot.recovery.inspect.diff.FieldChange;
+import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+
+/** Prints the results of {@code diff}: the changes to standard output, all else as notes. */
+record DiffTexts(CommandContext context, Scope scope, boolean json) {
+  /** One long path mustn't push the details of all lines to the right. */
+  private static final int MAX_ALIGNED = 48;
+
+  private static final int MAX_LISTED = 20;
+
+  /**
+   * Two compared snapshots.
+   *
+   * @param from where the first one is
+   * @param until the time that selects the second one
+   */
+  record Interval(String from, String to, Instant until, SnapshotDiff diff) {}
+
+  static String download(List<ListedSnapshot> snapshots) {
+    long bytes = snapshots.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
+    return "Downloading %d snapshots (%,d MB), one after the other."
+        .formatted(snapshots.size(), Math.ceilDiv(bytes, 1_000_000));
+  }
+
+  void printChanges(Interval interval) {
+    SnapshotDiff diff = interval.diff();
+    if (json) {
+      context.print(RecordJson.print(toJson(interval)).strip());
+    } else {
+      int width =
+          diff.changes().stream()
+              .mapToInt(change -> start(change).length())
+              .filter(length -> length <= MAX_ALIGNED)
+              .max()
+              .orElse(1);
+      for (Change change : diff.changes()) {
+        context.print(
+            ("%-" + width + "s  %s").formatted(start(change), details(change, diff)).strip());
+      }
+    }
+    notes(diff).forEach(context::note);
+    context.note(summary(diff));
+    explainScope(diff.changes().isEmpty());
+  }
+
+  void printHistory(List<Interval> intervals) {
+    boolean withLines = !scope.path().isEmpty();
+    TextTable table =
+        new TextTable(1, 2, 3).row("UNTIL", "ADDED", "CHANGED", "DELETED", withLines ? "WHAT" : "");
+    for (Interval interval : intervals) {
+      SnapshotDiff diff = interval.diff();
+      List<Change> changes = diff.changes();
+      table.row(
+          interval.until().toString(),
+          Long.toString(diff.count(Kind.ADDED)),
+          Long.toString(diff.count(Kind.CHANGED)),
+          Long.toString(diff.count(Kind.DELETED)),
+          withLines && changes.size() == 1
+              ? start(changes.getFirst()) + "  " + details(changes.getFirst(), diff)
+              : "");
+    }
+    context.print(
+        json
+            ? RecordJson.print(
+                    Json.of("intervals", intervals.stream().map(DiffTexts::toJson).toList()))
+                .strip()
+            : table.text());
+    for (Interval interval : intervals) {
+      notes(interval.diff())
+          .forEach(note -> context.note("Until " + interval.until() + ": " + note));
+    }
+    explainScope(intervals.stream().allMatch(interval -> interval.diff().changes().isEmpty()));
+    intervals.stream()
+        .filter(interval -> !interval.diff().changes().isEmpty())
+        .max(Comparator.comparingLong(interval -> interval.diff().count(Kind.DELETED)))
+        .ifPresent(worst ->
+            context.note(
+                "To see the changes until %s, run:\n  vault-snapshot diff %s %s%s"
+                    .formatted(
+                        worst.until(),
+                        Printable.shellWord(worst.from()),
+                        Printable.shellWord(worst.to()),
+                        withLines ? " --path " + Printable.shellWord(scope.path()) : "")));
+  }
+
+  /** A mistyped path or a forgotten variable mustn't look as if nothing had happened. */
+  private void explainScope(boolean isEmpty) {
+    if (!scope.namespace().isEmpty()) {
+      context.note(
+          "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
+              .formatted(Printable.line(scope.namespace())));
+    }
+    if (isEmpty && !scope.path().isEmpty()) {
+      context.note(
+          "Nothing differs at %s, or it doesn't exist. Type a KV path as for 'vault kv get', without data/."
+              .formatted(Printable.shellWord(scope.path())));
+    }
+  }
+
+  private static String start(Change change) {
+    String sign =
+        switch (change.kind()) {
+          case ADDED -> "+ ";
+          case CHANGED -> "~ ";
+          case DELETED -> "- ";
+        };
+    return sign + Printable.shellWord(change.path());
+  }
+
+  private static String details(Change change, SnapshotDiff diff) {
+    List<String> details = new ArrayList<>();
+    long entries = change.entries().orElse(0L);
+    switch (change.subject()) {
+      case RECORD -> details.add("record in the storage");
+      case LOCKED_NAMESPACE ->
+          details.add(count(entries, "record") + " in a namespace with its own unseal keys");
+      case ENGINE, LOGIN_METHOD, ITEM ->
+          change.fields().forEach(field -> details.add(describe(field)));
+    }
+    if (change.kind() != Kind.CHANGED && change.entries().isPresent()) {
+      String engine = change.subject() == Change.Subject.ENGINE ? "engine" : "login method";
+      details.add("%s with %d %s".formatted(engine, entries, entries == 1 ? "entry" : "entries"));
+    }
+    change
+        .secretIds()
+        .map(number -> count(number, "secret ID"))
+        .map(ids -> change.kind() == Kind.CHANGED ? ids + " destroyed" : "with " + ids)
+        .ifPresent(details::add);
+    boolean oneDay = diff.from().truncatedTo(DAYS).equals(diff.to().truncatedTo(DAYS));
+    DateTimeFormatter format =
+        oneDay ? DateTimeFormatter.ISO_LOCAL_TIME : DateTimeFormatter.ISO_INSTANT;
+    change.at().ifPresent(at -> details.add("at " + format.format(at.atOffset(ZoneOffset.UTC))));
+    return Printable.line(String.join(", ", details));
+  }
+
+  private static String describe(FieldChange field) {
+    if (field.from().isPresent()) {
+      return "%s %s -> %s".formatted(field.name(), field.from().get(), field.to().orElseThrow());
+    }
+    List<String> members =
+        Stream.concat(
+                field.removed().stream().map("-"::concat), field.added().stream().map("+"::concat))
+            .toList();
+    return (field.name() + " " + someOf(members, " ")).strip();
+  }
+
+  private static List<String> notes(SnapshotDiff diff) {
+    List<String> notes = new ArrayList<>();
+    if (diff.from().isAfter(diff.to())) {
+      notes.add("The first snapshot is the newer one, so + marks what was deleted.");
+    }
+    if (diff.otherCluster()) {
+      notes.add("The snapshots come from different clusters.");
+    }
+    if (diff.rekeyed()) {
+      notes.add("The cluster was rekeyed, or its seal changed.");
+    }
+    if (diff.rotated()) {
+      notes.add("The cluster's encryption key was rotated.");
+    }
+    if (diff.paused()) {
+      notes.add(
+          "Rate limit quotas aren't compared: one snapshot was taken while 'recover' had lowered them to pause the clients.");
+    }
+    if (!diff.coreRecords().isEmpty()) {
+      notes.add(
+          "These records of the cluster itself differ: "
+              + Printable.line(someOf(diff.coreRecords(), ", ")));
+    }
+    return notes;
+  }
+
+  private static String summary(SnapshotDiff diff) {
+    List<String> hidden = new ArrayList<>();
+    if (diff.outside() > 0) {
+      hidden.add(count(diff.outside(), "change") + " at other paths");
+    }
+    if (!diff.noise().isEmpty()) {
+      long records = diff.noise().values().stream().mapToLong(Long::longValue).sum();
+      List<String> kinds =
+          diff.noise().entrySet().stream()
+              .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+              .map(Map.Entry::getKey)
+              .toList();
+      hidden.add(
+          count(records, "record")
+              + " of "
+              + String.join(", ", kinds).replaceFirst(", (?=[^,]*$)", " and "));
+    }
+    return "%d added, %d changed, %d deleted.%s"
+        .formatted(
+            diff.count(Kind.ADDED),
+            diff.count(Kind.CHANGED),
+            diff.count(Kind.DELETED),
+            hidden.isEmpty() ? "" : " Not shown: " + String.join("; ", hidden) + ".");
+  }
+
+  private static JsonObject toJson(Interval interval) {
+    SnapshotDiff diff = interval.diff();
+    return Json.of(
+        "from", Json.of("location", interval.from(), "takenAt", diff.from().toString()),
+        "to", Json.of("location", interval.to(), "takenAt", diff.to().toString()),
+        "until", interval.until().toString(),
+        "added", diff.count(Kind.ADDED),
+        "changed", diff.count(Kind.CHANGED),
+        "deleted", diff.count(Kind.DELETED),
+        "changes", diff.changes().stream().map(RecordJson::tree).toList(),
+        "changesAtOtherPaths", diff.outside(),
+        "noise", RecordJson.tree(diff.noise()),
+        "notes", notes(diff));
+  }
+
+  private static String someOf(List<String> all, String separator) {
+    int more = all.size() - MAX_LISTED;
+    return String.join(separator, all.stream().limit(MAX_LISTED).toList())
+        + (more > 0 ? " and %d more".formatted(more) : "");
+  }
+
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+}

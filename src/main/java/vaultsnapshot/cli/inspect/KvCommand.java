@@ -1,0 +1,211 @@
+package vaultsnapshot.cli.inspect;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.options.SecretPath;
+import vaultsnapshot.cli.options.SnapshotOption;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+
+/** Prints the KV secrets of a snapshot. */
+@Command(
+    name = "kv",
+    mixinStandardHelpOptions = true,
+    header = "Show the secrets in a snapshot.",
+    description =
+        "You need the unseal keys that were valid when the snapshot was taken. See docs/recover.md.",
+    synopsisSubcommandLabel = "COMMAND")
+public record KvCommand(CommandContext context) {
+  private static final Gson JSON =
+      new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "List secrets with their newest version and its time.")
+  int list(
+      @Mixin SnapshotOption snapshot,
+      @Parameters(
+              paramLabel = "PATH",
+              arity = "0..1",
+              defaultValue = "",
+              description = "List only this path and the secrets below it.")
+          String path)
+      throws IOException, InterruptedException {
+    if (path.endsWith(".snap")
+        && snapshot.argument().equals(SnapshotSelector.NEWEST)
+        && SnapshotFile.find(path).isPresent()) {
+      context.note(
+          "'kv list' expects a path in Vault. To read that file, type: --snapshot "
+              + Printable.shellWord(path));
+    }
+    try (TemporarySnapshot file = snapshot.fetch(context);
+        OpenSnapshot opened = snapshot.unseal(context, file.read())) {
+      String folder = SecretPath.strip(path);
+      String prefix = opened.namespacePrefix(context.namespace(), folder + "/");
+      KvListing listing = new KvListing(context, prefix);
+      try {
+        secrets(opened, prefix)
+            .list(SecretPath.strip((folder + "/").substring(prefix.length())), listing::add);
+      } finally {
+        listing.finish();
+      }
+      noteOtherNamespaces(opened, prefix);
+      if (listing.isEmpty()) {
+        throw new ExplainedException(
+            "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot."
+                .formatted(folder.isEmpty() ? "" : " at " + folder));
+      }
+    }
+    return ExitCode.SUCCESS;
+  }
+
+  /** Returns the secrets of the namespace that VAULT_NAMESPACE and the path's prefix name. */
+  private KvSecrets secrets(OpenSnapshot snapshot, String prefix) throws IOException {
+    return new KvSecrets(snapshot.namespace(SecretPath.strip(base() + prefix)));
+  }
+
+  private String base() {
+    return context.namespace().isEmpty() ? "" : context.namespace() + "/";
+  }
+
+  private void noteOtherNamespaces(OpenSnapshot snapshot, String prefix) throws IOException {
+    String listed = base() + prefix;
+    List<String> below =
+        snapshot.namespaces().stream()
+            .filter(path -> path.startsWith(listed) && !path.equals(listed))
+            .map(path -> path.substring(base().length()))
+            .toList();
+    if (!below.isEmpty()) {
+      context.note(
+          "For secrets of other namespaces, begin the path with one of them: "
+              + Printable.line(String.join(", ", below)));
+    }
+  }
+
+  @Command(
+      name = "get",
+      mixinStandardHelpOptions = true,
+      description = "Print a secret in the format of 'vault kv get'.")
+  int get(
+      @Mixin SnapshotOption snapshot,
+      @Parameters(
+              paramLabel = "PATH",
+              converter = SecretPath.class,
+              description = "The secret, such as secret/app/db.")
+          String path,
+      @Option(
+              names = "--secret-version",
+              paramLabel = "NUMBER",
+              description = "Print this version instead of the newest.")
+          Optional<Long> version,
+      @Option(
+              names = "--field",
+              paramLabel = "NAME",
+              description =
+                  "Print only this field's value as plain text, followed by a line break. Ignores --format.")
+          Optional<String> field,
+      @Option(
+              names = "--format",
+              paramLabel = "FORMAT",
+              defaultValue = "table",
+              description = "Print a 'table' (default) or 'json'.")
+          Format format)
+      throws IOException, InterruptedException {
+    try (TemporarySnapshot file = snapshot.fetch(context);
+        OpenSnapshot opened = snapshot.unseal(context, file.read())) {
+      String prefix = opened.namespacePrefix(context.namespace(), path);
+      if (path.equals(prefix)) {
+        throw new ExplainedException(
+            "%s is a namespace. To list its secrets, run: vault-snapshot kv list %s"
+                .formatted(Printable.line(path), Printable.shellWord(path)));
+      }
+      KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
+      if (secret.isDeleted()) {
+        context.note(
+            "This version was deleted before the snapshot was taken. The snapshot still contains its data.");
+      }
+      if (field.isPresent()) {
+        printField(secret, field.get());
+      } else if (format == Format.json) {
+        printJson(secret);
+      } else {
+        secret.metadata().ifPresent(metadata -> printTable("Metadata", metadata));
+        printTable("Data", secret.data());
+      }
+    }
+    return ExitCode.SUCCESS;
+  }
+
+  /** Blanks at the end of a path count only if the snapshot has such a name. */
+  private static KvSecret read(KvSecrets secrets, String path, Optional<Long> version)
+      throws IOException, InterruptedException {
+    try {
+      return secrets.read(path.replaceFirst("/$", ""), version);
+    } catch (MissingFromSnapshotException missing) {
+      if (path.equals(path.strip())) {
+        throw missing;
+      }
+      return secrets.read(SecretPath.strip(path), version);
+    }
+  }
+
+  enum Format {
+    table,
+    json
+  }
+
+  private void printField(KvSecret secret, String name) throws IOException, InterruptedException {
+    if (!secret.data().has(name)) {
+      throw new ExplainedException(
+          "%s has no field '%s'. Its fields are: %s"
+              .formatted(
+                  secret.path(), name, Printable.line(String.join(", ", secret.data().keySet()))));
+    }
+    String value = text(secret.data().get(name)) + "\n";
+    // Programs need the exact value, but a terminal would obey its control characters.
+    String shown = SafeOutput.isTerminal() ? Printable.lines(value) : value;
+    context.out().writeBytes(shown.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Prints the same JSON as Vault's API, without the fields that describe the request. */
+  private void printJson(KvSecret secret) {
+    Object data =
+        secret.metadata().isPresent()
+            ? Map.of("data", secret.data(), "metadata", secret.metadata().get())
+            : secret.data();
+    context.print(JSON.toJson(Map.of("data", data)));
+  }
+
+  private void printTable(String title, JsonObject values) {
+    TextTable table = new TextTable().row("Key", "Value").row("---", "-----");
+    values.keySet().stream().sorted().forEach(key -> table.row(key, text(values.get(key))));
+    context.print("====== " + title + " ======\n" + table.text() + "\n");
+  }
+
+  private static String text(JsonElement value) {
+    return value.isJsonPrimitive() ? value.getAsString() : value.toString();
+  }
+}

@@ -1,0 +1,87 @@
+package vaultsnapshot.cli.inspect;
+
+import com.google.gson.JsonElement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+
+/** Prints the rows of {@code kv list}, with the same memory for any number of secrets. */
+final class KvListing {
+  /** Sorting needs the paths in memory, so a longer list is sorted in batches of this size. */
+  private static final int BATCH_SIZE = 10_000;
+
+  private static final int NAMED_DELETED = 10;
+  private static final String ROW = "%-7s  %-30s  %s%n";
+
+  private final CommandContext context;
+  private final String prefix;
+  private final List<Row> batch = new ArrayList<>();
+  private final List<String> firstDeleted = new ArrayList<>();
+  private long deleted;
+  private boolean isEmpty = true;
+
+  /** A batch of whole secrets would outlive the young generation, and memory would grow. */
+  private record Row(String path, String text) {}
+
+  /** Prints the path of a namespace, as the user has typed it, before each secret. */
+  KvListing(CommandContext context, String prefix) {
+    this.context = context;
+    this.prefix = prefix;
+  }
+
+  void add(KvSecret secret) {
+    if (isEmpty) {
+      context.out().printf(ROW, "VERSION", "CREATED", "PATH");
+      isEmpty = false;
+    }
+    String path = Printable.line(prefix + secret.path());
+    batch.add(
+        new Row(
+            secret.path(),
+            ROW.formatted(field(secret, "version"), field(secret, "created_time"), path)));
+    if (batch.size() == BATCH_SIZE) {
+      printBatch();
+    }
+    if (secret.isDeleted() && ++deleted <= NAMED_DELETED) {
+      firstDeleted.add(path);
+    }
+  }
+
+  private static String field(KvSecret secret, String name) {
+    return secret
+        .metadata()
+        .flatMap(metadata -> Optional.ofNullable(metadata.get(name)))
+        .map(JsonElement::getAsString)
+        .orElse("-");
+  }
+
+  private void printBatch() {
+    batch.sort(Comparator.comparing(Row::path));
+    // Writing each line separately would take most of the time.
+    context.out().print(batch.stream().map(Row::text).collect(Collectors.joining()));
+    batch.clear();
+  }
+
+  /** Prints the last rows. The deleted secrets are named apart, because scripts read the rows. */
+  void finish() {
+    printBatch();
+    if (deleted > 0) {
+      firstDeleted.sort(null);
+      context.note(
+          "In this snapshot, the newest version of these secrets is deleted, destroyed or missing: "
+              + String.join(", ", firstDeleted)
+              + (deleted > NAMED_DELETED
+                  ? " (and %d more)".formatted(deleted - NAMED_DELETED)
+                  : ""));
+    }
+  }
+
+  boolean isEmpty() {
+    return isEmpty;
+  }
+}

@@ -1,0 +1,153 @@
+package vaultsnapshot.cli.inspect;
+
+import java.io.File;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.restore.RestoreTexts;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.restore.InstalledServer;
+import vaultsnapshot.recovery.restore.ServerVariables;
+import vaultsnapshot.recovery.restore.TemporaryServer;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+
+/** Opens a snapshot in a temporary server. */
+@Command(
+    name = "open",
+    mixinStandardHelpOptions = true,
+    header = "Look into a snapshot with the usual tools.",
+    description =
+        "The command starts the installed 'vault' or 'bao' as a temporary server with the snapshot's data. The server is reachable only from this machine and contacts no other system. Your cluster isn't changed.",
+    customSynopsis = "vault-snapshot open SNAPSHOT [-- COMMAND...]")
+public final class OpenCommand implements Callable<Integer> {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
+
+  /** The time that the command has to end after Ctrl-C. */
+  private static final int COMMAND_TIMEOUT_SECONDS = 5;
+
+  private final CommandContext context;
+
+  @Spec private CommandSpec specification = CommandSpec.create();
+
+  @Parameters(index = "0", paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
+  private String argument = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "COMMAND",
+      description =
+          "Run this command with the server's address and token, close the server, and exit with the command's exit code. Without a command, the server runs until you press Ctrl-C.")
+  private List<String> command = List.of();
+
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
+  public OpenCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    requireRunnable();
+    try (TemporaryServer server = open()) {
+      return command.isEmpty() ? keepOpen(server) : run(server);
+    }
+  }
+
+  /** Notices a mistyped command before the download. */
+  private void requireRunnable() throws InvalidInputException {
+    boolean expected = specification.commandLine().getParseResult().originalArgs().contains("--");
+    if (expected == command.isEmpty()) {
+      throw new InvalidInputException(
+          "Arguments", "write the command after --, as in: open newest -- vault kv get a/b");
+    }
+    if (expected && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
+      throw new InvalidInputException(
+          "Command", "'%s' isn't a program on your PATH".formatted(command.getFirst()));
+    }
+  }
+
+  private String path() {
+    return context.variables().getOrDefault("PATH", "");
+  }
+
+  private TemporaryServer open() throws IOException, InterruptedException {
+    Instant deadline = Deadlines.transfer();
+    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
+      context.note("Snapshot: " + selected.location());
+      ServerVersion version = SnapshotOrigin.readBeginning(selected.open(deadline)).newestVersion();
+      InstalledServer program = InstalledServer.find(path(), version);
+      context.note("Server:   %s, %s".formatted(program.version(), program.program()));
+      try (TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
+          OpenSnapshot source = spareKey.unseal(context, file.read())) {
+        context.note("Starting a temporary server.");
+        TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
+        try {
+          context.note("Waiting until the server has loaded the snapshot.");
+          context.err().print(RestoreTexts.report(server.load(source, deadline)));
+          context.note(
+              "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
+          String time = selected.takenAt().map(TIME::format).map(", %s,"::formatted).orElse("");
+          context.note(
+              selected.title() + time + " is open. Nothing that you do here changes your cluster.");
+          return server;
+        } catch (IOException | InterruptedException | RuntimeException failure) {
+          server.close();
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /** Shows how to use the server, and waits for Ctrl-C. */
+  private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
+    context.print(new ServerVariables(server).exports(context.variables()));
+    if (server.hasWebPage(Deadlines.lookUp())) {
+      context.print("Web page: " + server.address() + "/ui");
+    }
+    context.print("Press Ctrl-C to close it and delete its data.");
+    try {
+      server.awaitEnd();
+      return ExitCode.FAILED;
+    } catch (InterruptedException closed) {
+      throw new InterruptedException("Closed. The server's data is deleted.");
+    }
+  }
+
+  private int run(TemporaryServer server) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .inheritIO()
+            .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
+    builder.environment().clear();
+    builder.environment().putAll(new ServerVariables(server).replaceIn(context.variables()));
+    Process process = builder.start();
+    try {
+      return process.waitFor();
+    } catch (InterruptedException closed) {
+      process.destroy();
+      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+      }
+      throw closed;
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package vaultsnapshot.cli.options;
+
+import picocli.CommandLine.Option;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/** Options of an early version, so that scripts with them work or learn the replacement. */
+public final class FormerOptions {
+  @Option(names = "--accept-rebuild", hidden = true, description = "Not needed any more.")
+  @SuppressWarnings("unused") // A rebuilt cluster is always accepted.
+  private boolean acceptRebuild;
+
+  @Option(names = "--secret-file", hidden = true, description = "Replaced by VAULT_TOKEN.")
+  private String secretFile = "";
+
+  public void refuseSecretFile() throws InvalidInputException {
+    if (!secretFile.isEmpty()) {
+      throw new InvalidInputException("--secret-file", "no longer exists. Set VAULT_TOKEN instead");
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package vaultsnapshot.cli.options;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+
+/** Asks for the host name of a cluster before a command replaces its data. */
+public final class HostConfirmation {
+  private HostConfirmation() {}
+
+  /**
+   * Returns only if the user has named the cluster.
+   *
+   * @param confirmed the value of {@code --confirm}
+   * @param purpose completes "To ..., type its host name"
+   * @param otherName one more right answer
+   */
+  public static void require(
+      CommandContext context,
+      TargetCluster target,
+      Optional<String> confirmed,
+      String purpose,
+      Optional<String> otherName)
+      throws IOException, InterruptedException {
+    String hostName = target.hostNames().getFirst();
+    if (confirmed.isEmpty() && !context.terminal()) {
+      throw refused(
+          "--confirm",
+          "is missing, and there is no terminal to ask you. To %s, add --confirm %s"
+              .formatted(purpose, Printable.shellWord(hostName)));
+    }
+    String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
+    String answer =
+        confirmed.isPresent() ? confirmed.get() : context.ask(question, "the host name");
+    if (target.hostNames().stream().noneMatch(answer::equalsIgnoreCase)
+        && !otherName.equals(Optional.of(answer))) {
+      // The answer can be an unseal key, so the message doesn't repeat it.
+      throw refused("Wrong host name", "expected '%s'".formatted(hostName));
+    }
+  }
+
+  public static InvalidInputException refused(String subject, String problem) {
+    return new InvalidInputException(subject, problem + ". The cluster was not changed.");
+  }
+}

@@ -1,0 +1,35 @@
+package vaultsnapshot.cli.options;
+
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * Reads a secret's path in each form that {@code vault kv get} accepts. A slash at its end stays,
+ * because {@code recover} then recovers a whole folder. So do blanks, because names can end with
+ * them.
+ */
+public final class SecretPath implements ITypeConverter<String> {
+  /** Removes blanks and slashes at both ends, and repeated slashes. */
+  public static String strip(String path) {
+    return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
+  }
+
+  /** Reads the paths of an optional parameter, where picocli would hide a converter's message. */
+  public static List<String> readAll(List<String> typed) throws InvalidInputException {
+    try {
+      return typed.stream().map(new SecretPath()::convert).toList();
+    } catch (TypeConversionException empty) {
+      throw new InvalidInputException("PATH", "is empty. " + empty.getMessage());
+    }
+  }
+
+  @Override
+  public String convert(String text) {
+    if (strip(text).isEmpty()) {
+      throw new TypeConversionException("Type a secret's path, such as secret/app/db");
+    }
+    return text.stripLeading().replaceAll("/+", "/").replaceFirst("^/", "");
+  }
+}

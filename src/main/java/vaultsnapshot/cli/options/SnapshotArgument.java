@@ -1,0 +1,24 @@
+package vaultsnapshot.cli.options;
+
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/** The snapshot of a command that takes it as its argument, and also with {@code --snapshot}. */
+public final class SnapshotArgument {
+  @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
+  private Optional<String> argument = Optional.empty();
+
+  @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
+  private Optional<String> option = Optional.empty();
+
+  public String value() throws InvalidInputException {
+    if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {
+      throw new InvalidInputException(
+          "--snapshot", "names another snapshot than the argument. Name only one");
+    }
+    return argument.or(() -> option).orElse(SnapshotSelector.NEWEST);
+  }
+}

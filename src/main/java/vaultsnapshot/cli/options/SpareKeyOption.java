@@ -1,0 +1,37 @@
+package vaultsnapshot.cli.options;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/** The option {@code --spare-key} of commands that decrypt a snapshot. */
+public class SpareKeyOption {
+  @Option(
+      names = "--spare-key",
+      paramLabel = "FILE",
+      description =
+          "If the KMS key is unavailable, use this spare key instead of those in the bucket.")
+  private Optional<Path> file = Optional.empty();
+
+  public Optional<Path> file() {
+    return file;
+  }
+
+  /** Returns what decrypts the command's snapshots. The caller closes it. */
+  public SnapshotUnsealer unsealer(CommandContext context) throws IOException {
+    return new SnapshotUnsealer(context, file);
+  }
+
+  /** Decrypts a command's only snapshot. The caller closes it. */
+  public OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    try (SnapshotUnsealer unsealer = unsealer(context)) {
+      return unsealer.unseal(snapshot, "unseal key");
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+
+/** Reads the file of {@code recover --paths}: the lines of {@code diff}, or plain paths. */
+final class PathList {
+  private static final int MAX_BYTES = 16 << 20;
+
+  /** Word processors and chat programs turn a hyphen into a dash. */
+  private static final Pattern SIGN = Pattern.compile("([-~+\\u2013\\u2014\\u2212])\\h+");
+
+  /** A path as {@link Printable#shellWord} writes it, or in double quotes, or as it is. */
+  private static final Pattern PATH =
+      Pattern.compile(
+          "(?:'(?<single>[^']+)'|\\$'(?<escaped>[^']+)'|\"(?<double>[^\"]+)\"|(?<plain>[^\\h'\"\\u2018\\u201c$][^\\h]*))(?<rest>\\h.*)?");
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
+
+  private PathList() {}
+
+  static List<String> read(Path file) throws InvalidInputException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new InvalidInputException(
+            "--paths",
+            "%s has more than %d MiB. Split it, or type folders".formatted(file, MAX_BYTES >> 20));
+      }
+      return parse(TextDecoder.decode(bytes));
+    } catch (InvalidInputException invalid) {
+      throw invalid;
+    } catch (IOException unreadable) {
+      throw new InvalidInputException(
+          "--paths", "the file %s doesn't exist or can't be read".formatted(file));
+    }
+  }
+
+  /** Skips empty lines, comments, and what was added: {@code recover} never deletes an item. */
+  static List<String> parse(String text) throws InvalidInputException {
+    Set<String> paths = new LinkedHashSet<>();
+    // grep can add colors.
+    List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", "");
+      Matcher sign = SIGN.matcher(line);
+      boolean hasSign = sign.lookingAt();
+      if (line.isEmpty() || line.startsWith("#") || (hasSign && sign.group(1).equals("+"))) {
+        continue;
+      }
+      if (line.contains("\uFFFD") || line.contains("\0")) {
+        throw invalid(i, "isn't UTF-8. Save the file as UTF-8");
+      }
+      Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
+      // Without a sign, one blank more probably belongs to the path.
+      if (!path.matches()
+          || (!hasSign
+              && path.group("rest") != null
+              && !path.group("rest").matches("(\\h\\h|\\t).*"))) {
+        throw invalid(
+            i,
+            "is neither a line of 'diff' nor a path. Put a path with blanks into straight quotes, as in 'secret/my app'");
+      }
+      paths.add(
+          path.group("escaped") != null
+              ? unescape(path.group("escaped"))
+              : Stream.of("single", "double", "plain")
+                  .map(path::group)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .orElseThrow());
+    }
+    if (paths.isEmpty()) {
+      throw new InvalidInputException(
+          "--paths",
+          "the file has no path. Lines with + don't count, because 'recover' deletes nothing");
+    }
+    return List.copyOf(paths);
+  }
+
+  /** The line can contain a secret, so the message doesn't repeat it. */
+  private static InvalidInputException invalid(int index, String problem) {
+    return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
+  }
+
+  /** The escapes stand for bytes of UTF-8. */
+  private static String unescape(String text) {
+    String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    String plain =
+        ESCAPE
+            .matcher(bytes)
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1) == null
+                        ? "\\"
+                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
+    return new String(plain.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  }
+}

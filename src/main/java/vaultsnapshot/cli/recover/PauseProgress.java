@@ -1,0 +1,53 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.recover.paused.PauseListener;
+import vaultsnapshot.recovery.restore.Stage;
+
+/** Shows what happens while the clients are paused. */
+final class PauseProgress implements PauseListener {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final CommandContext context;
+  private Duration shown = Duration.ZERO;
+
+  PauseProgress(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void reached(Stage stage) {
+    context.print(StageTexts.stage(stage));
+  }
+
+  @Override
+  public void waitsFor(List<String> requests) {
+    context.print(
+        "Waiting up to %d s for running requests: %s"
+            .formatted(RunningRequests.LIMIT.toSeconds(), String.join(", ", requests)));
+  }
+
+  @Override
+  public synchronized void pausedFor(Duration time) {
+    if (time.minus(shown).compareTo(INTERVAL) >= 0) {
+      shown = time;
+      context.print("The clients have been paused for %d s.".formatted(time.toSeconds()));
+    }
+  }
+
+  @Override
+  public void cannotEndYet(Optional<Exception> first, IOException reason) {
+    first
+        .filter(IOException.class::isInstance)
+        .ifPresent(failure -> context.note(Failures.message(failure)));
+    context.note(Failures.message(reason));
+    reached(Stage.WAITING_FOR_NODE);
+  }
+}

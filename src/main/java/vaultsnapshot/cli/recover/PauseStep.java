@@ -1,0 +1,116 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.recover.paused.PauseCheck;
+import vaultsnapshot.recovery.recover.paused.PausePlan;
+import vaultsnapshot.recovery.recover.paused.PauseResult;
+import vaultsnapshot.recovery.recover.paused.PausedRestore;
+import vaultsnapshot.recovery.restore.Effect;
+
+/**
+ * The part of {@code recover} that pauses the clients: its options, its question and its last
+ * lines.
+ */
+final class PauseStep {
+  private final CommandContext context;
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "HOST",
+      description = "Confirm the pause with the cluster's host name.")
+  private Optional<String> confirmed = Optional.empty();
+
+  @Option(
+      names = "--allow-lost-writes",
+      description = "Go on although writes during the pause are lost.")
+  private boolean mayLoseWrites;
+
+  PauseStep(CommandContext context) {
+    this.context = context;
+  }
+
+  /** Returns only if the user has named the cluster. */
+  void confirm(PausePlan plan) throws IOException, InterruptedException {
+    HostConfirmation.require(
+        context, plan.target(), confirmed, "pause this cluster", Optional.empty());
+  }
+
+  /** Does what the plan says. Returns whether everything works afterwards. */
+  boolean run(VaultSession cluster, PausePlan plan) throws IOException, InterruptedException {
+    Path backup = PresentData.createFile(context);
+    PauseResult result =
+        new PausedRestore(cluster, plan, new PauseProgress(context), Polling.REAL_TIME)
+            .run(
+                new PausedRestore.Options(
+                    System.getProperty("user.name", ""),
+                    backup,
+                    context.temporaryFolder(),
+                    mayLoseWrites));
+    String state = StageTexts.state(result.pause(), plan.target().program());
+    if (result.pause().mayBePaused()) {
+      context.note(state);
+    } else {
+      context.print(state);
+    }
+    if (result.effect() == Effect.UNCHANGED) {
+      Files.delete(backup);
+    } else {
+      context.print(
+          "To go back, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
+              .formatted(
+                  Printable.shellWord(plan.target().address().toString()),
+                  Printable.shellWord(backup.toString())));
+    }
+    if (result.failure().isPresent()) {
+      context.note(StageTexts.effect(result.effect()));
+    }
+    try {
+      result.requireSuccess();
+      return check(cluster, plan, result) && !result.pause().mayBePaused();
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      if (result.effect() != Effect.UNCHANGED) {
+        PauseTexts.unfinished(plan).forEach(context::note);
+      }
+      throw failure;
+    }
+  }
+
+  private boolean check(VaultSession before, PausePlan plan, PauseResult result)
+      throws IOException, InterruptedException {
+    context.print("The data is back. Checking that it works.");
+    PauseCheck check = PauseCheck.after(before, plan);
+    boolean lostWrites = result.lostWrites() > 0 || !result.lostRequests().isEmpty();
+    check
+        .problems()
+        .forEach((path, problems) ->
+            context.print(
+                problems.isEmpty()
+                    ? "Recovered %s%s."
+                        .formatted(
+                            Printable.line(path), lostWrites ? ", but other writes are lost" : "")
+                    : "%s is back, but doesn't work yet.".formatted(Printable.line(path))));
+    check.problems().values().stream()
+        .flatMap(List::stream)
+        .map(Printable::line)
+        .forEach(context::note);
+    check.standbys().forEach(node -> context.note(PauseTexts.standby(plan.target(), node)));
+    PauseTexts.restarts(plan).ifPresent(context::note);
+    plan.sealable().forEach(namespace -> context.note(StageTexts.sealable(namespace)));
+    if (lostWrites) {
+      context.print(PauseTexts.lostWrites(result));
+    }
+    return check.isGood();
+  }
+}

@@ -1,0 +1,121 @@
+package vaultsnapshot.cli.recover;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.recover.paused.MergedItem;
+import vaultsnapshot.recovery.recover.paused.PausePlan;
+import vaultsnapshot.recovery.recover.paused.PauseResult;
+
+/** The texts for what {@code recover} brings back while the clients are paused. */
+final class PauseTexts {
+
+  private PauseTexts() {}
+
+  /**
+   * @param isAuthentic whether the snapshot's sealed checksums were checked
+   */
+  static String plan(PausePlan plan, Instant takenAt, boolean isAuthentic) {
+    List<String> lines = new ArrayList<>();
+    if (!plan.mounts().isEmpty()) {
+      lines.add("These come back as a whole, as they were at %s:".formatted(takenAt));
+      plan.mounts()
+          .forEach(lost ->
+              lines.add(
+                  Printable.line("  %s (%s)".formatted(lost.fullPath(), lost.mount().type()))));
+      plan.merge()
+          .replaced()
+          .forEach(empty ->
+              lines.add(
+                  Printable.line(
+                      "This replaces the present %s (%s), and its settings."
+                          .formatted(empty.fullPath(), empty.mount().type()))));
+      lines.add(
+          "Use the last snapshot before they were disabled. Users, SecretIDs and certificates that were deleted or revoked after it work again. Leases, tokens and rate limits that Vault deleted with them don't come back.");
+    }
+    if (plan.mounts().stream().anyMatch(lost -> lost.mount().type().equals("database"))) {
+      lines.add(
+          "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles show their old passwords until you rotate them.");
+    }
+    if (!plan.items().isEmpty()) {
+      lines.add(
+          "Vault's API can't write the items with [pause] exactly, so the clients must pause.");
+    }
+    lines.add(
+        "All other data stays. The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data.");
+    lines.add(
+        "The active node loads everything again, as in a restart."
+            + (plan.auditDevices().isEmpty()
+                ? ""
+                : " It seals itself if it can't open its audit devices: "
+                    + String.join(", ", plan.auditDevices())));
+    if (!plan.seesRequests()) {
+      lines.add(
+          "Warning: A slow request can be confirmed and then erased unnoticed, because the command can't read sys/in-flight-req. That needs Vault 1.10 or later, and the capability 'read'.");
+    }
+    if (!isAuthentic) {
+      lines.add(
+          "Warning: The snapshot's seal key is no longer available, so the command couldn't check that nobody changed the file.");
+    }
+    plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
+    restarts(plan).ifPresent(lines::add);
+    plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
+    return String.join("\n", lines);
+  }
+
+  /** Names the nodes that go on using the settings from before the restore. */
+  static Optional<String> restarts(PausePlan plan) {
+    return Optional.of(plan.cachedItems())
+        .filter(items -> !items.isEmpty())
+        .map(items ->
+            Printable.line(
+                "The standbys use the recovered %s only after you restart and unseal them, one at a time: %s"
+                    .formatted(
+                        String.join(", ", items),
+                        String.join(", ", plan.target().standbys().keySet()))));
+  }
+
+  /** Names what the restore alone doesn't do. A second run would find the data, and do nothing. */
+  static List<String> unfinished(PausePlan plan) {
+    List<String> lines = new ArrayList<>();
+    if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
+      lines.add(
+          "If the data is back, its users and roles may still be locked, and its static roles need a rotation.");
+    }
+    if (plan.hasReadingStandbys()) {
+      lines.add(
+          "If the data is back, the standbys may lack it until you restart and unseal them, one at a time: "
+              + Printable.line(String.join(", ", plan.target().standbys().keySet())));
+    }
+    plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
+    return lines;
+  }
+
+  /** Says what to do on a node. */
+  static String standby(TargetCluster target, Standbys.Problem problem) {
+    if (problem.answers()) {
+      return "The node %s refuses clients or lacks the recovered data. Restart and unseal it."
+          .formatted(problem.node());
+    }
+    return "The node %s can't be checked, because it is down, sealed or out of reach. %s"
+        .formatted(
+            problem.node(),
+            target.openBao()
+                ? "After the recovery, let it run unsealed and catch up. Then restart and unseal it, even if it has just started, or it may refuse clients and lack the recovered data."
+                : "It catches up by itself when it runs and is unsealed.");
+  }
+
+  static String lostWrites(PauseResult result) {
+    return "Writes during the pause that are lost: "
+        + result.lostWrites()
+        + (result.lostRequests().isEmpty()
+            ? ""
+            : "\nThese requests were still running, so their writes are lost too: "
+                + String.join(", ", result.lostRequests()));
+  }
+}

@@ -1,0 +1,148 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.recover.RecoverDialog.Outcome;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.SealKeyChange;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/**
+ * Opens the snapshot that {@code recover} reads, and older ones for the paths that it lacks. Each
+ * has a plan and questions of its own.
+ *
+ * @param argument selects the first snapshot
+ * @param presentKeys if present, they open all snapshots, also those from before a rekey
+ */
+record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapshot> presentKeys)
+    implements AutoCloseable {
+  static SnapshotSearch of(RecoverDialog dialog, String argument, boolean withPresentKeys)
+      throws IOException, InterruptedException {
+    return new SnapshotSearch(
+        dialog, argument, withPresentKeys ? Optional.of(dialog.presentKeys()) : Optional.empty());
+  }
+
+  /** Returns whether everything came back. */
+  boolean recover(RecoveryRequest request, SealStatus cluster)
+      throws IOException, InterruptedException {
+    CommandContext context = dialog.context();
+    Outcome outcome;
+    String location;
+    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument)) {
+      location = file.location();
+      SealedSnapshot sealed = file.read();
+      Optional<String> advice =
+          file.isFrom(cluster.clusterId()) ? request.adviceFor(sealed.takenAt()) : Optional.empty();
+      if (advice.isPresent()) {
+        context.print(request.selections().getFirst().path() + ": " + advice.get());
+        context.print("Then run this command again, to compare the secret's settings too.");
+        return false;
+      }
+      try (OpenSnapshot opened = unseal(file, sealed)) {
+        RecoverTexts.otherCluster(opened, cluster, dialog.vault().addresses().getFirst())
+            .ifPresent(context::print);
+        outcome = dialog.recover(request, file, sealed, opened);
+        outcome.absent().values().forEach(context::note);
+        if (!outcome.absent().isEmpty()
+            && context.namespace().isEmpty()
+            && !opened.namespaces().isEmpty()) {
+          context.note(
+              "For a path in a namespace, begin it with the namespace, or set VAULT_NAMESPACE.");
+        }
+      }
+    }
+    List<Selection> absent = List.copyOf(outcome.absent().keySet());
+    return !outcome.declined()
+        && (absent.isEmpty() || searchOlder(request.with(absent), location))
+        && outcome.complete();
+  }
+
+  private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
+      throws IOException, InterruptedException {
+    if (presentKeys.isPresent()) {
+      return dialog.unsealer().unsealWith(sealed, presentKeys.get());
+    }
+    Optional<String> otherKey =
+        SealKeyChange.describe(dialog.context(), file.location(), sealed.seal());
+    if (otherKey.isPresent() && dialog.dryRun()) {
+      dialog.context().print(otherKey.get());
+    } else if (otherKey.isPresent()
+        && !dialog.context().confirms(otherKey.get() + "\nUse this snapshot?")) {
+      throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
+    }
+    return dialog.unsealer().unseal(sealed, "unseal key");
+  }
+
+  /**
+   * Searches older snapshots if the user wants that. A chosen file or snapshot has none.
+   *
+   * @return whether all paths came back
+   */
+  private boolean searchOlder(RecoveryRequest request, String location)
+      throws IOException, InterruptedException {
+    CommandContext context = dialog.context();
+    if (SnapshotFile.find(argument).isPresent() || SnapshotSelector.until(argument).isEmpty()) {
+      return false;
+    }
+    OlderSnapshots older = OlderSnapshots.before(context, location);
+    if (older.isEmpty()) {
+      return false;
+    }
+    if (dialog.dryRun()) {
+      context.note(
+          "Without --dry-run, the command offers to search %s.".formatted(older.describe()));
+      return false;
+    }
+    if (!context.confirms("Search %s, the newest first?".formatted(older.describe()))) {
+      return false;
+    }
+    List<Selection> absent = new ArrayList<>(request.selections());
+    List<Outcome> outcomes = new ArrayList<>();
+    older.search(key -> {
+      Optional<Outcome> outcome = recoverFromOlder(request.with(List.copyOf(absent)), key);
+      outcome.ifPresent(outcomes::add);
+      outcome.ifPresent(read -> absent.retainAll(read.absent().keySet()));
+      return absent.isEmpty() || outcome.filter(Outcome::declined).isPresent();
+    });
+    for (Selection each : absent) {
+      String hint = each.path().matches("[^/]+/?") ? ". For a login method, begin with auth/." : "";
+      context.note("None of the searched snapshots has " + each.path() + hint);
+    }
+    return absent.isEmpty() && outcomes.stream().allMatch(Outcome::complete);
+  }
+
+  /** Names the snapshot and returns nothing if it can't be read. */
+  private Optional<Outcome> recoverFromOlder(RecoveryRequest request, String key)
+      throws IOException, InterruptedException {
+    boolean read = false;
+    try (TemporarySnapshot file = TemporarySnapshot.fetch(dialog.context(), key)) {
+      SealedSnapshot sealed = file.read();
+      try (OpenSnapshot opened = unseal(file, sealed)) {
+        read = true;
+        return Optional.of(dialog.recover(request, file, sealed, opened));
+      }
+    } catch (ExplainedException failure) {
+      if (read) {
+        throw failure;
+      }
+      dialog.context().note("Not searched: %s: %s".formatted(key, failure.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    presentKeys.ifPresent(OpenSnapshot::close);
+  }
+}

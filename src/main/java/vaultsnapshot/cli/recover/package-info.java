@@ -1,0 +1,5 @@
+/** The commands that bring single items and engines back into a running cluster. */
+@NullMarked
+package vaultsnapshot.cli.recover;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import vaultsnapshot.cli.backups.ManualBackup;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.NewestSnapshot;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/**
+ * Backs up the data that a restore replaces. The backup goes into the folder {@code CLUSTER_NAME}
+ * only if that is the cluster's own folder, and otherwise into a local file. In another cluster's
+ * folder, it would become the newest snapshot and cause an alarm.
+ *
+ * @param folder the cluster's own folder
+ */
+public record PresentData(CommandContext context, Optional<StorageSettings> folder) {
+  /**
+   * Decides where the backup goes.
+   *
+   * @param hasOwnId false if another cluster may have the same cluster ID
+   */
+  static PresentData of(CommandContext context, TargetCluster cluster, boolean hasOwnId)
+      throws InterruptedException {
+    Environment environment = context.environment();
+    if (hasOwnId
+        && !cluster.contents().isEmpty()
+        && environment.text("SNAPSHOT_BUCKET").isPresent()
+        && environment.text("CLUSTER_NAME").isPresent()) {
+      try (CatalogConnection store = CatalogConnection.open(context)) {
+        if (newestClusterId(store.catalog()).map(cluster.node().clusterId()::equals).orElse(true)) {
+          return new PresentData(context, Optional.of(store.settings()));
+        }
+      } catch (IOException failure) {
+        context.note("The backup can't go into the bucket. " + failure.getMessage());
+      }
+    }
+    return new PresentData(context, Optional.empty());
+  }
+
+  private static Optional<String> newestClusterId(SnapshotCatalog catalog)
+      throws IOException, InterruptedException {
+    Optional<SnapshotName> newest =
+        catalog.list().stream()
+            .map(ListedSnapshot::name)
+            .filter(name -> !name.beforeRestore())
+            .findFirst();
+    return newest.isEmpty()
+        ? Optional.empty()
+        : catalog.find(newest.get()).flatMap(stored -> stored.clusterId());
+  }
+
+  /** Returns where the backup will be. */
+  String location() {
+    return folder
+        .map(storage -> storage.location(storage.keyPrefix()))
+        .orElse("a file in this folder");
+  }
+
+  /**
+   * Takes the backup, and returns the snapshot's address or file. Unlike a key, both work with any
+   * {@code CLUSTER_NAME}.
+   */
+  String backUp(VaultSession cluster) throws IOException, InterruptedException {
+    if (folder.isPresent()) {
+      try {
+        Receipt receipt = ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, true);
+        return folder.get().location(receipt.object().key());
+      } catch (BackupException failure) {
+        context.note(failure.getMessage() + " Storing the data in a local file instead.");
+      }
+    }
+    Path file = createFile(context);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      download(context, cluster, out);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      file.toFile().delete();
+      throw failure;
+    }
+    return file.toString();
+  }
+
+  /** Creates an empty file for a backup in the working directory. */
+  public static Path createFile(CommandContext context) throws IOException {
+    return createFile(Path.of("").toAbsolutePath(), context.clock().instant());
+  }
+
+  static Path createFile(Path folder, Instant now) throws IOException {
+    for (int number = 1; true; number++) {
+      Path file =
+          folder.resolve(
+              "%s%s-%s.snap"
+                  .formatted(
+                      SnapshotName.stamp(now),
+                      number == 1 ? "" : "-" + number,
+                      NewestSnapshot.BEFORE_RESTORE));
+      try {
+        return Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      } catch (FileAlreadyExistsException taken) {
+        // Another command has begun a backup in the same second.
+      } catch (IOException refused) {
+        throw new ExplainedException(
+            "The backup of the present data can't be written to %s. Run the command in a folder that you can write to."
+                .formatted(file),
+            refused);
+      }
+    }
+  }
+
+  /**
+   * Takes a snapshot of the cluster into {@code file}, and decrypts it with the cluster's seal. The
+   * caller closes the result.
+   */
+  public static OpenSnapshot open(
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    download(context, cluster, file);
+    try {
+      return unsealer.unsealWithSeal(new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY);
+    } catch (DamagedArchiveException damaged) {
+      throw damaged.ofRunningCluster();
+    }
+  }
+
+  /** Like {@link #open}, but a spare key is enough, because the caller only reads the data. */
+  public static OpenSnapshot read(
+      CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
+    download(context, cluster, file);
+    return unsealer.unseal(new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY);
+  }
+
+  private static void download(CommandContext context, VaultSession cluster, OutputStream out)
+      throws IOException, InterruptedException {
+    try (ProgressLine progress = new ProgressLine(context)) {
+      LongConsumer onBytes =
+          done -> progress.reached("Reading the present data", done, Optional.empty());
+      cluster.until(Deadlines.transfer()).downloadTo(out, onBytes);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.RaftPeer;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/** Shows and changes the members of a Raft cluster. */
+@Command(
+    name = "raft",
+    mixinStandardHelpOptions = true,
+    header = "Show or change the members of a cluster.",
+    description = "Set VAULT_ADDR. For 'peers' and 'remove-peer', also log in with 'vault login'.",
+    synopsisSubcommandLabel = "COMMAND")
+public record RaftCommand(CommandContext context) {
+
+  @Command(name = "peers", mixinStandardHelpOptions = true, description = "List the members.")
+  int peers() throws InvalidInputException, VaultException, InterruptedException {
+    try (VaultClient vault = ClusterLogin.connect(context)) {
+      TextTable table = new TextTable().row("NODE", "ADDRESS", "STATE", "VOTER");
+      for (RaftPeer peer : ClusterLogin.logIn(context, vault).raft().peers()) {
+        String state = peer.leader() ? "leader" : "follower";
+        table.row(peer.nodeId(), peer.address(), state, Boolean.toString(peer.voter()));
+      }
+      context.print(table.text());
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  @Command(
+      name = "remove-peer",
+      mixinStandardHelpOptions = true,
+      description = "Remove a member that won't come back.")
+  int removePeer(
+      @Parameters(paramLabel = "NODE", description = "The member's name, as 'raft peers' shows it.")
+          String nodeId)
+      throws IOException, InterruptedException {
+    try (VaultClient vault = ClusterLogin.connect(context)) {
+      VaultSession cluster = ClusterLogin.logIn(context, vault);
+      URI node = cluster.node().address();
+      // Vault accepts unknown names and answers with success.
+      List<String> members = cluster.raft().peers().stream().map(RaftPeer::nodeId).toList();
+      if (!members.contains(nodeId)) {
+        throw new ExplainedException(
+            "The cluster at %s has no member '%s'. Its members are: %s"
+                .formatted(node, nodeId, String.join(", ", members)));
+      }
+      cluster.raft().removePeer(nodeId);
+      context.print("Removed " + nodeId + " from the cluster at " + node + ".");
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  @Command(
+      name = "join",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Add the new node at VAULT_ADDR to a cluster.",
+        "The node gets VAULT_CACERT, VAULT_CLIENT_CERT and the private key in VAULT_CLIENT_KEY, so that it can reach the leader."
+      })
+  int join(
+      @Parameters(
+              paramLabel = "ADDRESS",
+              description = {"The leader's address, such as", "https://vault-1.example.com:8200."})
+          URI leader)
+      throws IOException, InterruptedException {
+    VaultSettings settings = settings();
+    URI node = settings.addresses().getFirst();
+    try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
+      if (settings.clientCertificate().isPresent()) {
+        context.note(
+            "Sending your client certificate and its private key to %s, which uses them to reach the leader."
+                .formatted(node));
+      }
+      vault.system().join(node, leader);
+      context.print(describeJoin(node, vault.system().sealStatus(node)));
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  private static String describeJoin(URI node, SealStatus status) {
+    if (!status.type().equals("shamir")) {
+      return node + " unseals itself and completes the join.";
+    }
+    // Vault reports success if the node is a member. A new node with Raft storage is still sealed.
+    return !status.sealed() && status.storageType().equals(Optional.of("raft"))
+        ? node
+            + " already belongs to a cluster, and nothing was changed. If another node should join, correct VAULT_ADDR."
+        : "To complete the join, unseal " + node + " with the cluster's unseal keys.";
+  }
+
+  @Command(
+      name = "bootstrap",
+      mixinStandardHelpOptions = true,
+      description = "Start a Raft cluster at VAULT_ADDR, only for ha_storage \"raft\".")
+  int bootstrap() throws IOException, InterruptedException {
+    VaultSettings settings = settings();
+    URI node = settings.addresses().getFirst();
+    try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
+      vault.system().bootstrap(node);
+      context.print("Started the Raft cluster at " + node + ". Now let the other nodes join.");
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  private VaultSettings settings() throws InvalidInputException {
+    Environment environment = context.environment();
+    VaultSettings settings = VaultVariables.settings(environment);
+    environment.problems().throwIfAny("Settings");
+    return settings;
+  }
+}

@@ -1,0 +1,259 @@
+package vaultsnapshot.cli.restore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.options.FormerOptions;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SealKeyChange;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.SnapshotMeta;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.OldCluster;
+import vaultsnapshot.recovery.restore.PlainRestore;
+import vaultsnapshot.recovery.restore.Replacement;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RestoreResult;
+import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+
+/** Restores a cluster from a snapshot. */
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
+    header = "Replace all data of a cluster with a snapshot.",
+    description =
+        "The command verifies the snapshot, asks for unseal keys if it needs any, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
+public final class RestoreCommand implements Callable<Integer> {
+  private final CommandContext context;
+
+  @Parameters(paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
+  private String argument = "";
+
+  @Option(
+      names = "--new-cluster",
+      description = "Restore into a newly initialised node. Its data isn't backed up.")
+  private boolean newCluster;
+
+  @Option(
+      names = "--copy",
+      description = "The snapshot's cluster still runs, and the copy must not disturb it.")
+  private boolean copy;
+
+  @Option(names = "--move", description = "The snapshot's cluster no longer runs.")
+  private boolean move;
+
+  @Option(
+      names = "--no-backup",
+      description = "Don't back up the present data, for example of a test copy.")
+  private boolean noBackup;
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "HOST",
+      description =
+          "Confirm with the host name of the cluster, so that the command doesn't ask. CLUSTER_NAME"
+              + " works too if the snapshot was taken from this cluster.")
+  private Optional<String> confirmed = Optional.empty();
+
+  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  private boolean dryRun;
+
+  @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
+
+  @Mixin private FormerOptions formerOptions = new FormerOptions();
+
+  public RestoreCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    formerOptions.refuseSecretFile();
+    if (copy && move) {
+      throw HostConfirmation.refused("--copy and --move", "can't be used together");
+    }
+    try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
+        VaultClient vault = connect();
+        SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
+      ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
+      VaultSession cluster = ClusterLogin.logIn(context, vault);
+      TargetCluster target = TargetCluster.read(cluster);
+      if (newCluster) {
+        target.requireNew();
+      }
+      SnapshotOrigin origin = new SnapshotOrigin();
+      SnapshotMeta meta = snapshot.verify(context, origin).meta();
+      ClusterComparison comparison =
+          new ClusterComparison(target, snapshot.clusterId(), meta, origin, newCluster);
+      comparison.requirePossible();
+      OldCluster typed = copy ? OldCluster.RUNS : move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
+      if (comparison.needsRewriting() || canRewriteWithKms(unsealer, comparison)) {
+        return restoreRewritten(unsealer, cluster, snapshot, comparison, typed);
+      }
+      OldCluster oldCluster = askIfUnknown(snapshot, comparison, typed);
+      if (oldCluster == OldCluster.RUNS) {
+        return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
+      }
+      Task<InputStream> upload =
+          () ->
+              new ProgressLine(context)
+                  .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
+      Replacement plain =
+          PlainRestore.prepare(comparison, upload, snapshot.sizeBytes(), unsealer.services());
+      return askAndRestore(
+          cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, plain));
+    }
+  }
+
+  private VaultClient connect() throws InvalidInputException {
+    try {
+      return ClusterLogin.connect(context);
+    } catch (InvalidInputException incomplete) {
+      throw CatalogConnection.explain(incomplete, argument);
+    }
+  }
+
+  /**
+   * A cluster with the same KMS key would take the snapshot as it is, but lose its root tokens.
+   * That remains the way for users who may not use the key.
+   */
+  private boolean canRewriteWithKms(SnapshotUnsealer unsealer, ClusterComparison comparison) {
+    return !newCluster
+        && comparison.source() != ClusterComparison.Source.TARGET
+        && unsealer.services().opens(comparison.origin().seal());
+  }
+
+  /** Asks for all keys before the questions whose answers appear on the screen. */
+  private int restoreRewritten(
+      SnapshotUnsealer unsealer,
+      VaultSession cluster,
+      SelectedSnapshot snapshot,
+      ClusterComparison comparison,
+      OldCluster known)
+      throws IOException, InterruptedException {
+    if (comparison.needsRewriting() && comparison.needsDecision(known) && !context.terminal()) {
+      throw HostConfirmation.refused(
+          "--copy or --move",
+          "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
+              .formatted(RestoreTexts.origin(snapshot, comparison)));
+    }
+    context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
+    try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
+        OpenSnapshot source = unseal(unsealer, file);
+        StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
+      if (known == OldCluster.RUNS) {
+        comparison.requireOtherCluster(source);
+      }
+      try (OpenSnapshot target = PresentData.open(context, cluster, present, unsealer)) {
+        OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
+        Replacement rewritten =
+            RewrittenRestore.prepare(
+                source, target, oldCluster.purpose(), comparison.target().plugins());
+        return askAndRestore(
+            cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, rewritten));
+      }
+    }
+  }
+
+  private OpenSnapshot unseal(SnapshotUnsealer unsealer, TemporarySnapshot file)
+      throws IOException, InterruptedException {
+    SealedSnapshot sealed = file.read();
+    SealKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
+    return unsealer.unseal(sealed, "the snapshot's unseal key");
+  }
+
+  /** Asks whether the snapshot's cluster still runs, if that matters and a user can answer. */
+  private OldCluster askIfUnknown(
+      SelectedSnapshot snapshot, ClusterComparison comparison, OldCluster known)
+      throws IOException, InterruptedException {
+    String question =
+        "The snapshot comes from %s. Does that cluster still run? (y/n): "
+            .formatted(RestoreTexts.origin(snapshot, comparison));
+    while (comparison.needsDecision(known) && context.terminal()) {
+      String answer = context.ask(question, "yes or no");
+      if (answer.matches("(?i)y|yes|n|no")) {
+        return answer.matches("(?i)y|yes") ? OldCluster.RUNS : OldCluster.IS_GONE;
+      }
+    }
+    return known;
+  }
+
+  /** Shows the plan, asks, backs up the present data, replaces it, and prints the next steps. */
+  private int askAndRestore(VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan)
+      throws IOException, InterruptedException {
+    ClusterComparison comparison = plan.comparison();
+    Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
+    // A copy can have the cluster ID of the original.
+    boolean mayBeCopy = comparison.source() == ClusterComparison.Source.OTHER_NODES;
+    Optional<PresentData> backup =
+        newCluster || noBackup
+            ? Optional.empty()
+            : Optional.of(PresentData.of(context, plan.target(), !mayBeCopy));
+    context.out().print(RestoreTexts.plan(snapshot, plan, backup, clusterName));
+    if (dryRun) {
+      context.print(CommandContext.DRY_RUN);
+      return ExitCode.SUCCESS;
+    }
+    HostConfirmation.require(
+        context,
+        plan.target(),
+        confirmed,
+        "replace this cluster's data",
+        clusterName.filter(_ -> comparison.acceptsClusterName()));
+    Instant begin = context.clock().instant();
+    Restore restore =
+        new Restore(
+            cluster.until(Deadlines.transfer()),
+            plan.target(),
+            stage -> context.print(StageTexts.stage(stage)),
+            Polling.REAL_TIME);
+    RestoreResult result;
+    try {
+      if (backup.isPresent()) {
+        context.print(NextSteps.undo(comparison, backup.get().backUp(cluster)));
+      }
+      result = plan.run(restore);
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      context.note(StageTexts.effect(restore.effect()));
+      throw failure;
+    }
+    context.print(NextSteps.after(plan, result).stripTrailing());
+    boolean usesBucket =
+        !(snapshot instanceof SnapshotFile)
+            || context.environment().text("SNAPSHOT_BUCKET").isPresent();
+    if (plan.oldCluster() != OldCluster.RUNS && usesBucket) {
+      context.print(NextSteps.otherSnapshot(comparison, begin));
+    }
+    return result.isUsable() ? ExitCode.SUCCESS : ExitCode.FAILED;
+  }
+}

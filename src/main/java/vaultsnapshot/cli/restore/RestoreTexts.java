@@ -1,0 +1,264 @@
+package vaultsnapshot.cli.restore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.MountCheck;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.PlainRestore;
+import vaultsnapshot.recovery.restore.Replacement;
+import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/** Texts that {@code restore} prints before it changes a cluster. */
+public final class RestoreTexts {
+
+  private static final String TAINTED = "tainted";
+
+  private RestoreTexts() {}
+
+  /** Returns what the restore will replace, for the user to confirm. */
+  static String plan(
+      SelectedSnapshot snapshot,
+      RestorePlan plan,
+      Optional<PresentData> backup,
+      Optional<String> clusterName)
+      throws InterruptedException {
+    ClusterComparison comparison = plan.comparison();
+    Replacement replacement = plan.replacement();
+    TargetCluster target = plan.target();
+    return row(
+            "Snapshot",
+            snapshot.location(),
+            "complete and undamaged, %,d bytes, Raft index %d"
+                .formatted(snapshot.sizeBytes(), comparison.meta().index()))
+        + row(
+            "Taken",
+            snapshot.takenAt().map(time -> time + " (" + age(time) + " ago)").orElse("unknown"))
+        + row(
+            "Cluster",
+            "%s, version %s, %d node(s), Raft index %d"
+                .formatted(
+                    target.address(),
+                    target.node().version(),
+                    target.addresses().size(),
+                    target.node().raftAppliedIndex()))
+        + row("Kind", kind(plan))
+        + row("Data now", target.contents().describe())
+        + row(
+            "Lost",
+            lost(comparison, replacement),
+            target.contents().isEmpty()
+                ? ""
+                : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault never deletes their database and cloud users.",
+            "Tokens and secret IDs that were revoked since the snapshot work again.")
+        + row(
+            "Backup",
+            backup
+                .map(data ->
+                    "The present data is first stored in %s, unless you add --no-backup."
+                        .formatted(data.location()))
+                .orElse("None"))
+        + row(
+            "Warning",
+            otherCluster(snapshot, comparison, clusterName),
+            undecided(plan),
+            otherServer(comparison, replacement),
+            sealable(plan))
+        + report(replacement.report())
+        + row("Needed", needed(comparison), oldVersion(plan), String.join("\n", plan.needs()));
+  }
+
+  /** Returns whole lines that name what won't work as before. */
+  public static String report(RewriteReport report) {
+    return row("Wider", report.wider().toArray(String[]::new))
+        + row("Left out", report.leftOut().toArray(String[]::new))
+        + row("To do", report.tasks().toArray(String[]::new));
+  }
+
+  /** Returns whole lines about the mounts that don't answer or couldn't be asked. */
+  static String mounts(MountCheck check) {
+    List<String> silent = new ArrayList<>();
+    check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
+    if (check.silent().values().stream().anyMatch(error -> !error.contains(TAINTED))) {
+      silent.add(
+          "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
+    }
+    if (check.silent().values().stream().anyMatch(error -> error.contains(TAINTED))) {
+      silent.add(
+          "A tainted mount was being disabled or moved when the snapshot was taken. To get its data back, use 'recover' with an earlier snapshot.");
+    }
+    String where =
+        check.unchecked().contains("")
+            ? ""
+            : " in " + Printable.line(String.join(", ", check.unchecked()));
+    return row("No answer", silent.toArray(String[]::new))
+        + (check.unchecked().isEmpty()
+            ? ""
+            : "It wasn't checked whether the engines and login methods%s answer, because your token can't list them now.\n"
+                .formatted(where));
+  }
+
+  /** Returns the texts below each other beside their label, or nothing if all are empty. */
+  private static String row(String label, String... texts) {
+    String lines =
+        Stream.of(texts).flatMap(String::lines).collect(Collectors.joining("\n" + " ".repeat(10)));
+    return lines.isEmpty() ? "" : "%-10s%s\n".formatted(label, lines);
+  }
+
+  private static String kind(RestorePlan plan) {
+    return switch (plan.oldCluster()) {
+      case RUNS -> "A copy, because the snapshot's cluster still runs.";
+      case IS_GONE ->
+          plan.comparison().source() == ClusterComparison.Source.TARGET
+              ? ""
+              : "A move: this cluster takes over from the snapshot's cluster, which no longer runs.";
+      case UNKNOWN -> "";
+    };
+  }
+
+  private static String lost(ClusterComparison comparison, Replacement replacement) {
+    String written = "Everything that was written since the snapshot.";
+    if (comparison.source() == ClusterComparison.Source.TARGET) {
+      return written;
+    }
+    String all =
+        comparison.target().contents().isEmpty()
+            ? "No data, because this cluster is new."
+            : "All data of this cluster.";
+    return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
+        + (replacement instanceof RewrittenRestore
+            ? "\nThis cluster's root tokens stay valid. All its other tokens and logins end, unless the snapshot has them."
+            : "\nThe snapshot's keys, tokens and autopilot settings replace this cluster's own, also its root tokens.");
+  }
+
+  /**
+   * A script that says nothing gets a move, which harms the snapshot's cluster if that still runs.
+   */
+  private static String undecided(RestorePlan plan) {
+    return plan.comparison().needsDecision(plan.oldCluster())
+        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and static roles. It deletes their database and cloud users, and changes their passwords.\nIf the snapshot's cluster still runs, add --copy. If it doesn't, add --move."
+        : "";
+  }
+
+  static String sealable(RestorePlan plan) {
+    return plan.sealable().stream().map(StageTexts::sealable).collect(Collectors.joining("\n"));
+  }
+
+  /** Warns of a wrong VAULT_ADDR. A new cluster has nothing to lose. */
+  private static String otherCluster(
+      SelectedSnapshot snapshot, ClusterComparison comparison, Optional<String> clusterName) {
+    if (comparison.source() == ClusterComparison.Source.TARGET
+        || comparison.target().contents().isEmpty()) {
+      return "";
+    }
+    String nodes = String.join(", ", comparison.meta().nodes());
+    if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
+      return "The snapshot was taken on other nodes: %s.\nIf you haven't replaced the nodes since, one cluster is a copy of the other. Check VAULT_ADDR."
+          .formatted(nodes);
+    }
+    if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
+      return "The snapshot comes from another cluster whose nodes had the same addresses: %s.\nThis is normal after a rebuild or an earlier restore. Otherwise, check VAULT_ADDR."
+          .formatted(nodes);
+    }
+    return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s."
+        .formatted(
+            origin(snapshot, comparison),
+            clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
+  }
+
+  /** Warns of differences between the servers that the command can't name one by one. */
+  private static String otherServer(ClusterComparison comparison, Replacement replacement) {
+    if (replacement instanceof PlainRestore) {
+      if (comparison.changesProduct()) {
+        return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
+      }
+      // The snapshot names its active node, which tells standbys that they aren't its members.
+      return comparison.source() != ClusterComparison.Source.TARGET
+              && !comparison.target().openBao()
+              && comparison.target().addresses().size() > 1
+          ? "If the snapshot's nodes still run, stop them first. Otherwise, this cluster's standbys contact them, and then leave this cluster."
+          : "";
+    }
+    return comparison.target().plugins().isKnown()
+        ? ""
+        : "Engines and login methods only work if this cluster has their plugins. To check this, your token needs: "
+            + PluginCatalog.POLICY;
+  }
+
+  /** Returns the snapshot's cluster. A file only shows its nodes. */
+  static String origin(SelectedSnapshot snapshot, ClusterComparison comparison) {
+    return snapshot.cluster().orElse("nodes " + String.join(", ", comparison.meta().nodes()));
+  }
+
+  /** Returns what the cluster needs to take the snapshot and to start, unless it has that now. */
+  private static String needed(ClusterComparison comparison) {
+    return comparison.newCluster() && comparison.origin().seal().isShamir()
+        ? "The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison)
+        : newSeal(comparison);
+  }
+
+  private static String oldVersion(RestorePlan plan) {
+    return plan.replacement() instanceof PlainRestore plain && plain.oldVersionFailure().isPresent()
+        ? "This snapshot needs an old version of the seal's key (%s). If that version is disabled, the cluster stays sealed after its next restart.\nMake sure that it is enabled before you confirm. The command couldn't check it: %s"
+            .formatted(
+                Printable.line(plan.comparison().origin().seal().keyId()),
+                Printable.line(plain.oldVersionFailure().get()))
+        : "";
+  }
+
+  /** Returns a whole line for the result, because a script doesn't stop at the plan. */
+  static String oldVersionReminder(RestorePlan plan) {
+    return oldVersion(plan).lines().limit(1).map(line -> line + "\n").collect(Collectors.joining());
+  }
+
+  /** Returns how to change the nodes' seal, if they need another one. */
+  static String newSeal(ClusterComparison comparison) {
+    Seal present = comparison.target().seal();
+    Seal seal = comparison.origin().seal();
+    if (comparison.needsRewriting() || !comparison.changesKey()) {
+      return "";
+    }
+    if (seal.isShamir()) {
+      return "Remove the seal '%s' from each node's configuration.".formatted(present.type());
+    }
+    return present.type().equals(seal.type())
+        ? "Make sure that the key %s still exists and that each node may use it."
+            .formatted(seal.keyName())
+        : "Set the seal '%s' with the key %s in each node's configuration."
+            .formatted(seal.type(), seal.keyName());
+  }
+
+  /** Returns why the command asks for unseal keys. */
+  static String whyRewritten(ClusterComparison comparison, boolean copy) {
+    String why =
+        switch (comparison.source()) {
+          case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
+          case OTHER_NODES -> "The snapshot was taken on other nodes.";
+          case TARGET ->
+              copy
+                  ? "The snapshot has the same nodes as this cluster."
+                  : "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore.";
+        };
+    return why
+        + " The command rewrites the snapshot, so that this cluster keeps its present keys and root tokens. This needs the keys of both seals.";
+  }
+
+  private static String age(Instant time) {
+    Duration age = Duration.between(time, Instant.now());
+    return age.toHours() < 48
+        ? age.toHours() + " h " + age.toMinutesPart() + " min"
+        : age.toDays() + " days";
+  }
+}

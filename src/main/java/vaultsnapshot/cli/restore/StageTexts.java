@@ -1,0 +1,78 @@
+package vaultsnapshot.cli.restore;
+
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.SealableNamespace;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.Stage;
+
+/** The texts for the steps of a restore. The pause of {@code recover} contains a restore too. */
+public final class StageTexts {
+  private static final String END = "vault-snapshot end-pause";
+
+  private StageTexts() {}
+
+  /** Returns the line for a step. */
+  public static String stage(Stage stage) {
+    return switch (stage) {
+      case PAUSING -> "Pausing the clients. If this command is killed, run: " + END;
+      case REPEATING -> "A client was active during the pause. Taking another snapshot.";
+      case SENDING -> "Restoring. Don't interrupt this.";
+      case APPLYING -> "The node accepted the snapshot. Waiting until it has applied it.";
+      case ENDING_PAUSE -> "Ending the pause.";
+      case WAITING_FOR_NODE ->
+          "The pause can't be ended until a node is active. Waiting for up to 5 minutes.";
+      case ENDING_PAUSE_FIRST ->
+          "The clients are still paused. Trying to end the pause first. If that fails, run: " + END;
+    };
+  }
+
+  /** Says after a failure what has happened to the cluster's data. */
+  public static String effect(Effect effect) {
+    return switch (effect) {
+      case UNCHANGED -> "The cluster was not changed.";
+      case UNCLEAR ->
+          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log before you run the command again.";
+      case ACCEPTED ->
+          "The node accepted the snapshot and replaces the cluster's data. The node's log shows when this is done.";
+      case APPLIED -> "The cluster has the restored data.";
+    };
+  }
+
+  /** Says whether the clients are paused, and how to end that. */
+  public static String state(PauseState state, String program) {
+    if (!state.stuckLimits().isEmpty()) {
+      return "The clients are still paused, because the command can't set these rate limits back. Read and delete each, and create your own limits again. Then check rate_limit_exempt_paths in sys/quotas/config."
+          + state.stuckLimits().stream()
+              .map(Printable::shellWord)
+              .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
+              .collect(Collectors.joining());
+    }
+    return switch (state.clients()) {
+      case NOT_PAUSED -> "The clients were not paused.";
+      case PAUSE_ENDED -> "The pause has ended.";
+      case MAY_BE_PAUSED ->
+          "The clients may still be paused. When a node is active, log in as an administrator and run: "
+              + END;
+    };
+  }
+
+  public static String sealable(SealableNamespace namespace) {
+    String arguments =
+        (namespace.parent().isEmpty()
+                ? ""
+                : "-namespace=" + Printable.shellWord(namespace.parent()) + " ")
+            + Printable.shellWord(namespace.name());
+    return """
+    After the restore, %s won't answer until you seal %s and unseal it with its own keys:
+      bao namespace seal %s
+      bao namespace unseal %s\
+    """
+        .formatted(
+            Printable.line(String.join(", ", namespace.children())),
+            Printable.line(namespace.path()),
+            arguments,
+            arguments);
+  }
+}

@@ -1,0 +1,34 @@
+package vaultsnapshot.cli.stack;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.SamConfig;
+
+/** The options that choose a stack, with the same names as in SAM. */
+final class SamOptions {
+  private static final Path DEFAULT_FILE = Path.of("samconfig.toml");
+
+  @Option(
+      names = "--config-env",
+      paramLabel = "NAME",
+      description = "Use these tables of samconfig.toml.")
+  Optional<String> environment = Optional.empty();
+
+  @Option(
+      names = "--config-file",
+      paramLabel = "FILE",
+      description = "Use this file instead of samconfig.toml.")
+  Path file = DEFAULT_FILE;
+
+  /** Returns the options with which the next commands find the same stack. */
+  static String of(SamConfig config) {
+    return (config.file().equals(DEFAULT_FILE)
+            ? ""
+            : " --config-file " + Printable.shellWord(config.file().toAbsolutePath().toString()))
+        + (config.environment().equals(SamConfig.DEFAULT)
+            ? ""
+            : " --config-env " + Printable.shellWord(config.environment()));
+  }
+}

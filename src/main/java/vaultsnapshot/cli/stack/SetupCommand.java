@@ -1,0 +1,225 @@
+package vaultsnapshot.cli.stack;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.stack.Network;
+import vaultsnapshot.stack.Setup;
+import vaultsnapshot.stack.SetupPlan;
+import vaultsnapshot.stack.SetupPlan.Part;
+import vaultsnapshot.stack.SetupRequest;
+
+/** Prepares a cluster and {@code samconfig.toml} for {@code sam deploy}. */
+@Command(
+    name = "setup",
+    mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
+    sortOptions = false,
+    header = "Create the function's login, and fill in samconfig.toml.",
+    description =
+        "Asks before it writes, and replaces no policy, role or secret. You need VAULT_ADDR, an administrator's token and AWS credentials. See docs/install.md.")
+public final class SetupCommand implements Callable<Integer> {
+  private final CommandContext context;
+
+  @Option(
+      names = "--cluster-name",
+      paramLabel = "NAME",
+      required = true,
+      description = "Store the snapshots in a folder of this name.")
+  private String cluster = "";
+
+  @Option(names = "--email", paramLabel = "ADDRESS", description = "Send alarms to this address.")
+  private Optional<String> email = Optional.empty();
+
+  @Option(
+      names = "--subnets",
+      paramLabel = "IDS",
+      description = "Run the function in these subnets.")
+  private Optional<String> subnets = Optional.empty();
+
+  @Option(
+      names = "--security-groups",
+      paramLabel = "IDS",
+      description = "Use these security groups in the subnets.")
+  private Optional<String> groups = Optional.empty();
+
+  @Option(
+      names = "--role-name",
+      paramLabel = "NAME",
+      description = "Name the AppRole and its policy (default: snapshot).")
+  private String role = "snapshot";
+
+  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  private boolean dryRun;
+
+  @Mixin private final SamOptions sam = new SamOptions();
+
+  public SetupCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    SetupRequest request = request();
+    try (VaultClient vault = ClusterLogin.connect(context)) {
+      VaultSettings settings = VaultVariables.settings(context.environment());
+      Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings);
+      SetupPlan plan = setup.plan(request);
+      context.print(describe(plan, settings));
+      if (!dryRun
+          && !plan.nodes().isEmpty()
+          && context.confirms(
+              "Add the nodes' addresses? Say no if Lambda can reach only a load balancer.")) {
+        plan = plan.withNodes();
+      }
+      warn(plan, settings);
+      if (plan.changesNothing()) {
+        context.print("Everything is set up. Nothing was changed.");
+      } else if (dryRun) {
+        context.print(CommandContext.DRY_RUN);
+        return ExitCode.SUCCESS;
+      } else if (context.confirms("Set this up?")) {
+        String arn = setup.write(plan);
+        context.print(
+            (plan.missing().contains(Part.SECRET)
+                    ? "The new login works. It is in "
+                    : "Done. The login is in ")
+                + arn);
+      } else {
+        context.print("Nothing was changed.");
+        return ExitCode.FAILED;
+      }
+      String options = SamOptions.of(plan.config());
+      // The archive contains the built function.
+      String build = plan.config().setting("template_file").isPresent() ? "  sam build\n" : "";
+      context.print(
+          "\nNext:\n%s  sam deploy%s\n  ./vault-snapshot check%s"
+              .formatted(build, options, options));
+      return ExitCode.SUCCESS;
+    }
+  }
+
+  private SetupRequest request() throws InvalidInputException {
+    Problems problems = new Problems();
+    if (!StorageSettings.isValidClusterName(cluster)) {
+      problems.add(
+          "--cluster-name",
+          "needs up to 63 letters, digits, dots, dashes and underscores, and a letter or digit first");
+    }
+    if (!role.matches("(?!root$|default$)[a-z0-9]([a-z0-9_-]{0,62}[a-z0-9])?")) {
+      problems.add(
+          "--role-name",
+          "needs lower-case letters, digits and dashes, and can't be root or default");
+    }
+    if (!sam.environment.orElse("default").matches("(?!version$)[\\w-]{1,63}")) {
+      problems.add("--config-env", "needs letters, digits and dashes");
+    }
+    if (!email.orElse("a@b").matches("\\w[\\w.+'%=&/-]*@[\\w.-]+")) {
+      problems.add("--email", "needs one address, such as you@example.com");
+    }
+    if (subnets.isPresent() != groups.isPresent()
+        || !subnets.orElse("subnet-0").matches("subnet-[0-9a-f]+(,subnet-[0-9a-f]+)*+")
+        || !groups.orElse("sg-0").matches("sg-[0-9a-f]+(,sg-[0-9a-f]+)*+")) {
+      problems.add(
+          "--subnets and --security-groups",
+          "need each other, and IDs such as subnet-0a1b,subnet-2c3d and sg-4e5f");
+    }
+    problems.throwIfAny("Arguments");
+    Map<String, String> parameters = new LinkedHashMap<>();
+    email.ifPresent(value -> parameters.put("AlarmEmail", value));
+    subnets.ifPresent(value -> parameters.put("SubnetIds", value));
+    groups.ifPresent(value -> parameters.put("SecurityGroupIds", value));
+    return new SetupRequest(cluster, role, sam.file, sam.environment, parameters);
+  }
+
+  private String describe(SetupPlan plan, VaultSettings vault) {
+    TextTable table = new TextTable();
+    for (Part part : Part.values()) {
+      table.row(
+          plan.missing().contains(part) ? "create" : "keep",
+          switch (part) {
+            case POLICY -> "the policy " + role + ", which may only read snapshots";
+            case LOGIN_METHOD -> "the login method approle/";
+            case ROLE -> "the AppRole " + role;
+            case SECRET ->
+                "the AWS secret "
+                    + plan.secretArn()
+                        .orElse(
+                            plan.stack()
+                                + " with a new login"
+                                + (vault.caCertificates().isEmpty() ? "" : ", your CA")
+                                + vault
+                                    .tlsServerName()
+                                    .map(", the server name "::concat)
+                                    .orElse(""));
+          });
+    }
+    plan.parameters().forEach((name, value) -> table.row("set", name + "=" + value));
+    if (plan.secretArn().isEmpty()) {
+      table.row("set", "CredentialsSecretArn to the new secret");
+    }
+    return "Cluster  %s at %s\nStack    %s in %s, [%s] in %s\n\n%s%s"
+        .formatted(
+            cluster,
+            SetupPlan.join(vault.addresses()),
+            plan.stack(),
+            plan.account().region(),
+            plan.config().environment(),
+            sam.file,
+            table.text().indent(2),
+            plan.nodes().isEmpty()
+                ? ""
+                : "\nThe nodes also have these addresses: " + SetupPlan.join(plan.nodes()));
+  }
+
+  private void warn(SetupPlan plan, VaultSettings vault) {
+    Map<Network, URI> networks = new TreeMap<>();
+    plan.addresses().forEach(address -> networks.putIfAbsent(Network.of(address), address));
+    networks.forEach((network, address) -> {
+      String advice =
+          switch (network) {
+            case PUBLIC -> "";
+            case PRIVATE ->
+                plan.hasSubnets()
+                    ? ""
+                    : "is private, so the function needs subnets. Run this command again with --subnets and --security-groups.";
+            case THIS_MACHINE ->
+                "is this machine, which Lambda can't reach. Correct VaultAddr in " + sam.file + ".";
+            case ONLY_IPV6 ->
+                "has only IPv6, but the function has only IPv4. Correct VaultAddr in "
+                    + sam.file
+                    + ".";
+          };
+      if (!advice.isEmpty()) {
+        context.note("Warning: " + address + " " + advice);
+      }
+    });
+    plan.shared().entrySet().stream()
+        .findFirst()
+        .ifPresent(other ->
+            context.note(
+                "Warning: %s is also the address of [%s], so two stacks would back up one cluster. Check VAULT_ADDR and --cluster-name."
+                    .formatted(other.getKey(), other.getValue())));
+    if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
+      context.note(
+          "Warning: The secret doesn't get your own client certificate. If Vault demands one, add client_cert and client_key to the secret.");
+    }
+  }
+}

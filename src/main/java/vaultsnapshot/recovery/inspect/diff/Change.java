@@ -1,0 +1,45 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An item that differs. It contains no secret.
+ *
+ * @param path the item's path in the first snapshot, if it is there
+ * @param fields what differs, if both snapshots have the item
+ * @param entries how many entries an added or deleted engine has, or how many records differ in a
+ *     locked namespace
+ * @param secretIds how many secret IDs an added or deleted AppRole has, or how many of a changed
+ *     one were destroyed
+ * @param at when it changed, if the snapshot says so
+ */
+public record Change(
+    Kind kind,
+    String path,
+    Subject subject,
+    List<FieldChange> fields,
+    Optional<Long> entries,
+    Optional<Long> secretIds,
+    Optional<Instant> at) {
+
+  /** What happened. */
+  public enum Kind {
+    ADDED,
+    CHANGED,
+    DELETED
+  }
+
+  /** What the path names. */
+  public enum Subject {
+    ITEM,
+    /** A whole secrets engine. */
+    ENGINE,
+    LOGIN_METHOD,
+    /** A record that the table doesn't know. The path ends with its name in the storage. */
+    RECORD,
+    /** A namespace with its own unseal keys. */
+    LOCKED_NAMESPACE
+  }
+}

@@ -1,0 +1,323 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import static java.time.temporal.ChronoUnit.SECONDS;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.inspect.diff.Change.Kind;
+import vaultsnapshot.recovery.inspect.diff.Change.Subject;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+
+/** Collects the parts that differ, and makes one change of those that belong to the same item. */
+final class ChangedItems {
+  static final String REWRITES = "rewrites";
+
+  /** The fields whose members are the IDs of entities or groups. */
+  private static final Set<String> REFERENCES = Set.of("members", "parent_groups");
+
+  /** The salts by their keys. */
+  final Map<String, String> salts = new HashMap<>();
+
+  /** The sizes of added and deleted engines by their folders. */
+  final Map<String, Long> engineEntries = new HashMap<>();
+
+  private final Side before;
+  private final Side after;
+  private final Consumer<String> noise;
+  private final Map<String, Item> items = new LinkedHashMap<>();
+  private final Map<String, Version> versions = new HashMap<>();
+
+  /** The numbers of secret IDs that came and went with their roles, by their folders. */
+  private final Map<String, Long> secretIds = new HashMap<>();
+
+  private final Map<String, Long> destroyedSecretIds = new HashMap<>();
+  private final Set<String> knownRoles = new HashSet<>();
+  private final Set<String> foldersToSearch = new TreeSet<>();
+
+  /** The names of entities and groups by their IDs. */
+  private final Map<String, String> names = new HashMap<>();
+
+  private record Version(RecordName name, Kind kind) {}
+
+  /** An item's main record in both snapshots. Both are empty if only other records differ. */
+  private static final class Item {
+    final ItemPart first;
+    Optional<ItemPart> old = Optional.empty();
+    Optional<ItemPart> now = Optional.empty();
+
+    Item(ItemPart first) {
+      this.first = first;
+    }
+
+    ItemPart any() {
+      return old.or(() -> now).orElse(first);
+    }
+
+    Stream<ItemPart> both() {
+      return Stream.concat(old.stream(), now.stream());
+    }
+  }
+
+  ChangedItems(Side before, Side after, Consumer<String> noise) {
+    this.before = before;
+    this.after = after;
+    this.noise = noise;
+  }
+
+  /** Adds what a record contained and contains. */
+  void add(List<ItemPart> old, List<ItemPart> now) {
+    Map<String, ItemPart> unmatched = new LinkedHashMap<>();
+    now.forEach(part -> unmatched.put(part.id(), part));
+    boolean differs = false;
+    for (ItemPart part : old) {
+      ItemPart match = unmatched.get(part.id());
+      if (match != null && Json.isIdentical(part.fields(), match.fields())) {
+        unmatched.remove(part.id());
+      } else {
+        keep(part, true);
+        differs = true;
+      }
+    }
+    unmatched.values().forEach(part -> keep(part, false));
+    if (!differs && unmatched.isEmpty()) {
+      noise.accept(REWRITES);
+    }
+  }
+
+  private void keep(ItemPart part, boolean isOld) {
+    Item item = items.computeIfAbsent(part.id(), _ -> new Item(part));
+    if (part.isMain() && isOld) {
+      item.old = Optional.of(part);
+    } else if (part.isMain()) {
+      item.now = Optional.of(part);
+    }
+    part.secretIdFolder().ifPresent(knownRoles::add);
+    if (part.type().form() == Form.IDENTITIES) {
+      Json.text(part.fields(), "name").ifPresent(name -> names.putIfAbsent(part.id(), name));
+    }
+  }
+
+  void addVersion(RecordName name, boolean added, boolean inBoth) {
+    Kind kind = inBoth ? Kind.CHANGED : added ? Kind.ADDED : Kind.DELETED;
+    versions.put(name.key(), new Version(name, kind));
+  }
+
+  /**
+   * Adds a secret ID that only one snapshot has. Roles stand before their secret IDs.
+   *
+   * @return false if it was issued, expired or could be used up, which is noise
+   */
+  boolean addSecretId(RecordName name, Side side) throws IOException {
+    String folder = name.secretIdFolder();
+    boolean known = knownRoles.contains(folder);
+    if (known) {
+      secretIds.merge(folder, 1L, Long::sum);
+    }
+    // The snapshot's time is rounded to seconds.
+    if (side.equals(before)
+        && before.parts(name).getFirst().lastsUntil(after.takenAt.plusSeconds(1))) {
+      destroyedSecretIds.merge(folder, 1L, Long::sum);
+      if (!known) {
+        foldersToSearch.add(name.folder() + "role/");
+      }
+      return true;
+    }
+    return false;
+  }
+
+  /** Passes on the changes in the scope, and returns the number of the others. */
+  long describe(Scope scope, Consumer<Change> receiver) throws IOException {
+    findUnchangedItems();
+    long outside = 0;
+    for (Item item : items.values()) {
+      Optional<Change> change = change(item, scope);
+      if (change.isPresent() && isIn(scope, item, change.get())) {
+        receiver.accept(change.get());
+      } else if (change.isPresent()) {
+        outside++;
+      }
+    }
+    for (Version stray : strayVersions()) {
+      String path = stray.name().path();
+      if (scope.contains(path)) {
+        receiver.accept(plain(stray.kind(), scope.shorten(path), Subject.RECORD));
+      } else {
+        outside++;
+      }
+    }
+    return outside;
+  }
+
+  /**
+   * Finds the names of members, and the roles of destroyed secret IDs. Their own records were
+   * equal, and to remember all of those would take as much memory as the snapshot.
+   */
+  private void findUnchangedItems() throws IOException {
+    Set<String> wanted = new HashSet<>();
+    for (Item item : items.values()) {
+      if (item.any().type().form() == Form.IDENTITIES) {
+        fields(
+            item,
+            (field, id) -> {
+              if (REFERENCES.contains(field) && !names.containsKey(id)) {
+                wanted.add(id);
+                foldersToSearch.add(item.any().source().folder() + "packer/");
+              }
+              return id;
+            });
+      }
+    }
+    Set<String> ownerless = new HashSet<>(destroyedSecretIds.keySet());
+    ownerless.removeAll(knownRoles);
+    before.search(
+        foldersToSearch,
+        part -> {
+          if (wanted.contains(part.id())) {
+            Json.text(part.fields(), "name").ifPresent(name -> names.put(part.id(), name));
+          } else if (part.secretIdFolder().filter(ownerless::remove).isPresent()) {
+            keep(part, true);
+            keep(part, false);
+          }
+        });
+    // Their role was deleted earlier.
+    ownerless.forEach(folder -> noise.accept(Comparison.SECRET_IDS));
+  }
+
+  /** Returns the data of KV versions that changed although their metadata doesn't say so. */
+  private List<Version> strayVersions() {
+    for (Item item : items.values()) {
+      item.both()
+          .filter(part -> part.type().form() == Form.KV_METADATA)
+          .flatMap(part -> part.versionKeys(salts.getOrDefault(part.saltKey(), "")).stream())
+          .forEach(versions::remove);
+    }
+    return new ArrayList<>(versions.values());
+  }
+
+  private static boolean isIn(Scope scope, Item item, Change change) {
+    if (item.any().type().form() == Form.MOUNTS && change.kind() == Kind.CHANGED) {
+      return item.both().anyMatch(part -> scope.touches(part.path()));
+    }
+    return Stream.concat(Stream.of(item.any()), item.now.stream())
+        .flatMap(part -> Stream.concat(Stream.of(part.path()), part.describedEngine().stream()))
+        .anyMatch(scope::contains);
+  }
+
+  private Optional<Change> change(Item item, Scope scope) {
+    ItemPart part = item.any();
+    Form form = part.type().form();
+    String path = scope.shorten(part.path());
+    if (!part.isMain()) {
+      // A companion changed alone, such as the older versions of a transit key.
+      FieldChange data = FieldChange.hidden(part.source().name().replaceFirst("(?s)/.*", ""));
+      return Optional.of(plain(Kind.CHANGED, path, Subject.ITEM, data));
+    }
+    Kind kind = kind(item);
+    if (form == Form.TUNING && kind != Kind.CHANGED) {
+      return Optional.empty(); // The engine has its own change.
+    }
+    if (part.isAutomatic()
+        && (kind == Kind.ADDED || (kind == Kind.DELETED && form == Form.MOUNTS))) {
+      noise.accept(form == Form.MOUNTS ? ItemTable.BOOKKEEPING : "logins");
+      return Optional.empty();
+    }
+    List<FieldChange> fields = fields(item, this::describeMember);
+    Optional<Long> secrets =
+        item.both()
+            .flatMap(each -> each.secretIdFolder().stream())
+            .findFirst()
+            .map((kind == Kind.CHANGED ? destroyedSecretIds : secretIds)::get);
+    if (kind == Kind.CHANGED && fields.isEmpty() && secrets.isEmpty()) {
+      noise.accept(REWRITES);
+      return Optional.empty();
+    }
+    Optional<Long> entries =
+        form == Form.MOUNTS && kind != Kind.CHANGED
+            ? Optional.of(engineEntries.getOrDefault(part.id(), 0L))
+            : Optional.empty();
+    Optional<Instant> at =
+        item.now
+            .flatMap(ItemPart::changedAt)
+            .filter(time -> item.old.flatMap(ItemPart::changedAt).map(time::isAfter).orElse(true));
+    Subject subject =
+        switch (form) {
+          case MOUNTS ->
+              part.source().name().contains("auth") ? Subject.LOGIN_METHOD : Subject.ENGINE;
+          case UNKNOWN -> Subject.RECORD;
+          default -> Subject.ITEM;
+        };
+    return Optional.of(
+        new Change(
+            kind,
+            path,
+            subject,
+            fields,
+            entries,
+            secrets,
+            at.map(time -> time.truncatedTo(SECONDS))));
+  }
+
+  private static Kind kind(Item item) {
+    if (hasDefaults(item)) {
+      return Kind.CHANGED;
+    }
+    if (item.old.isEmpty() || item.now.isEmpty()) {
+      return item.old.isEmpty() ? Kind.ADDED : Kind.DELETED;
+    }
+    boolean deleted = item.now.get().isSoftDeleted();
+    if (deleted == item.old.get().isSoftDeleted()) {
+      return Kind.CHANGED;
+    }
+    return deleted ? Kind.DELETED : Kind.ADDED;
+  }
+
+  private static boolean hasDefaults(Item item) {
+    Form form = item.any().type().form();
+    return form == Form.SETTINGS || form == Form.KV_SETTINGS;
+  }
+
+  private static List<FieldChange> fields(Item item, BinaryOperator<String> describe) {
+    if (item.both().count() < 2 && !hasDefaults(item)) {
+      return List.of();
+    }
+    JsonObject defaults = ItemTable.defaultsOf(item.any().source().name());
+    return FieldChange.between(
+        item.now.orElse(item.any()).type(),
+        item.old.map(ItemPart::fields).orElse(defaults),
+        item.now.map(ItemPart::fields).orElse(defaults),
+        describe);
+  }
+
+  private String describeMember(String field, String member) {
+    if (field.equals("aliases")) {
+      return before
+          .names
+          .describeAlias(member)
+          .or(() -> after.names.describeAlias(member))
+          .orElse(member.substring(0, member.indexOf('/')));
+    }
+    return REFERENCES.contains(field) ? names.getOrDefault(member, member) : member;
+  }
+
+  private static Change plain(Kind kind, String path, Subject subject, FieldChange... fields) {
+    return new Change(
+        kind, path, subject, List.of(fields), Optional.empty(), Optional.empty(), Optional.empty());
+  }
+}

@@ -1,0 +1,185 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+
+/** Reads two snapshots side by side, and decides what each differing record is. */
+final class Comparison {
+  static final String SECRET_IDS = "secret IDs";
+  private static final String QUOTAS = "sys/quotas/";
+
+  private final Side before;
+  private final Side after;
+  private final Scope scope;
+  private final Map<String, Long> noise = new TreeMap<>();
+  private final ChangedItems items;
+  private final Map<String, Long> lockedNamespaces = new HashMap<>();
+  private final List<String> coreRecords = new ArrayList<>();
+  private boolean rekeyed;
+  private boolean paused;
+
+  Comparison(Side before, Side after, Scope scope) {
+    this.before = before;
+    this.after = after;
+    this.scope = scope;
+    this.items = new ChangedItems(before, after, this::countNoise);
+  }
+
+  SnapshotDiff run() throws IOException {
+    before.advance();
+    after.advance();
+    while (before.hasRecord() || after.hasRecord()) {
+      boolean equal =
+          before.hasRecord()
+              && after.hasRecord()
+              && Arrays.equals(before.reader.entry(), after.reader.entry());
+      int order = equal ? 0 : before.compareKey(after);
+      Side side = order <= 0 ? before : after;
+      rememberSalt(side);
+      if (!equal) {
+        compare(side, order == 0);
+      }
+      side.advance();
+      if (order == 0) {
+        after.advance();
+      }
+    }
+    return result();
+  }
+
+  /** The salt tells to which KV secret the data of a version belongs. */
+  private void rememberSalt(Side side) throws IOException {
+    String key = side.reader.key();
+    if (key.endsWith("/salt") && side.name().type().form() == Form.ENGINE_KEY) {
+      items.salts.put(key, new String(side.content(), UTF_8));
+    }
+  }
+
+  /**
+   * Handles a record whose bytes differ.
+   *
+   * @param side the first snapshot that has it
+   */
+  private void compare(Side side, boolean inBoth) throws IOException {
+    RecordName name = side.name();
+    Form form = name.type().form();
+    Side other = side.equals(before) ? after : before;
+    // The settings stand before the quotas themselves.
+    if (name.key().equals(QUOTAS + "config")) {
+      paused = isPaused(side) || (inBoth && isPaused(other));
+    }
+    if (paused && name.key().startsWith(QUOTAS)) {
+      countNoise("rate limit quotas");
+    } else if (form == Form.NOISE) {
+      countNoise(name.type().path());
+    } else if (form == Form.LOCKED || (inBoth && after.name().type().form() == Form.LOCKED)) {
+      lockedNamespaces.merge(name.namespace(), 1L, Long::sum);
+    } else if (side.names.hasUserEngine(name.folder())
+        && !other.names.hasUserEngine(name.folder())
+        && (scope.contains(name.enginePath()) || !scope.touches(name.enginePath()))) {
+      // The whole engine is one change, so its records needn't be decrypted or kept.
+      items.engineEntries.merge(name.folder(), form.isEntry() ? 1L : 0L, Long::sum);
+    } else if (inBoth && Arrays.equals(before.content(), after.content())) {
+      countNoise(ChangedItems.REWRITES);
+    } else {
+      compareContent(name, side, inBoth);
+    }
+  }
+
+  private static boolean isPaused(Side side) throws IOException {
+    return Json.object(new String(side.content(), UTF_8)).filter(ClientPause::isIn).isPresent();
+  }
+
+  private void compareContent(RecordName name, Side side, boolean inBoth) throws IOException {
+    boolean added = side.equals(after);
+    switch (name.type().form()) {
+      case SEAL -> rekeyed = true;
+      case CORE -> coreRecords.add(name.namespace() + name.name());
+      case SECRET_ID_ACCESSOR -> countNoise(SECRET_IDS);
+      case SECRET_ID -> {
+        if (inBoth || !items.addSecretId(name, side)) {
+          countNoise(SECRET_IDS);
+        }
+      }
+      case KV_VERSION -> items.addVersion(name, added, inBoth);
+      case ENGINE_KEY -> {
+        if (added) {
+          countNoise(ItemTable.BOOKKEEPING);
+        } else {
+          RecordName unknown = name.asUnknown();
+          items.add(before.parts(unknown), inBoth ? after.parts(unknown) : List.of());
+        }
+      }
+      default ->
+          items.add(
+              added ? List.of() : before.parts(name),
+              added || inBoth ? after.parts(after.name()) : List.of());
+    }
+  }
+
+  /** The cluster keeps a copy of its root key, which begins with the number of its newest key. */
+  private static int newestTerm(Side side) {
+    Map<String, byte[]> core = side.snapshot.entries();
+    byte[] copy = core.getOrDefault("core/root-key", core.get("core/master"));
+    return copy != null && Keyring.isEncrypted(copy) ? ByteBuffer.wrap(copy).getInt() : 0;
+  }
+
+  private void countNoise(String kind) {
+    noise.merge(kind, 1L, Long::sum);
+  }
+
+  private SnapshotDiff result() throws IOException {
+    List<Change> changes = new ArrayList<>();
+    long outside = items.describe(scope, changes::add);
+    for (Map.Entry<String, Long> locked : lockedNamespaces.entrySet()) {
+      if (scope.touches(locked.getKey())) {
+        changes.add(
+            new Change(
+                Change.Kind.CHANGED,
+                scope.shorten(locked.getKey()),
+                Change.Subject.LOCKED_NAMESPACE,
+                List.of(),
+                Optional.of(locked.getValue()),
+                Optional.empty(),
+                Optional.empty()));
+      } else {
+        outside++;
+      }
+    }
+    // If something was deleted and created again, the deletion comes first.
+    changes.sort(
+        Comparator.comparing(Change::path).thenComparing(Change::kind, Comparator.reverseOrder()));
+    boolean otherCluster = !clusterId(before).equals(clusterId(after));
+    return new SnapshotDiff(
+        before.takenAt,
+        after.takenAt,
+        changes,
+        outside,
+        noise,
+        otherCluster,
+        rekeyed && !otherCluster,
+        newestTerm(before) != newestTerm(after) && !otherCluster,
+        paused,
+        coreRecords);
+  }
+
+  private static Optional<String> clusterId(Side side) throws IOException {
+    return side.snapshot.cluster().flatMap(cluster -> Json.text(cluster, "id"));
+  }
+}

@@ -1,0 +1,85 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+
+/** One of the two compared snapshots, and the record that the comparison has reached in it. */
+final class Side implements Closeable {
+  final OpenSnapshot snapshot;
+  final RecordNames names;
+  final EntryReader reader;
+  final Instant takenAt;
+  private boolean hasRecord;
+
+  Side(OpenSnapshot snapshot) throws IOException {
+    this.snapshot = snapshot;
+    this.names = new RecordNames(snapshot);
+    this.reader = new EntryReader(snapshot.archive().open());
+    this.takenAt = reader.archive().time();
+  }
+
+  void advance() throws IOException {
+    hasRecord = reader.next("");
+  }
+
+  boolean hasRecord() {
+    return hasRecord;
+  }
+
+  /** Compares the keys in the order of the snapshots. The end comes after all keys. */
+  int compareKey(Side other) {
+    return hasRecord && other.hasRecord
+        ? Arrays.compareUnsigned(reader.key().getBytes(UTF_8), other.reader.key().getBytes(UTF_8))
+        : Boolean.compare(other.hasRecord, hasRecord);
+  }
+
+  RecordName name() {
+    return names.of(reader.key());
+  }
+
+  byte[] content() throws IOException {
+    return content(reader);
+  }
+
+  private byte[] content(EntryReader at) throws IOException {
+    byte[] value = at.value();
+    return Keyring.isEncrypted(value) ? snapshot.keyring().decrypt(at.key(), value) : value;
+  }
+
+  List<ItemPart> parts(RecordName name) throws IOException {
+    return RecordReader.read(name, content(), takenAt);
+  }
+
+  /** Reads the items in some folders again. They are in the order of their keys. */
+  void search(Collection<String> folders, Consumer<ItemPart> receiver) throws IOException {
+    if (folders.isEmpty()) {
+      return;
+    }
+    try (EntryReader again = new EntryReader(snapshot.archive().open())) {
+      for (String folder : folders) {
+        while (again.next(folder)) {
+          RecordReader.read(names.of(again.key()), content(again), takenAt).forEach(receiver);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    reader.close();
+  }
+}

@@ -1,0 +1,45 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * What differs between two snapshots. It contains no secret.
+ *
+ * @param from when the first snapshot was taken
+ * @param changes sorted by their paths
+ * @param outside the number of changes that aren't in the scope
+ * @param noise the numbers of differing records that people wouldn't miss, by their kinds
+ * @param rekeyed whether the unseal keys, the recovery keys or the seal changed
+ * @param rotated whether the cluster got a new key for its data
+ * @param paused whether one was taken in the pause of {@code recover}, which changes the quotas
+ * @param coreRecords other differing records that describe the cluster itself
+ */
+public record SnapshotDiff(
+    Instant from,
+    Instant to,
+    List<Change> changes,
+    long outside,
+    Map<String, Long> noise,
+    boolean otherCluster,
+    boolean rekeyed,
+    boolean rotated,
+    boolean paused,
+    List<String> coreRecords) {
+
+  /** Compares two snapshots. Memory grows with their differences, not with their size. */
+  public static SnapshotDiff between(OpenSnapshot from, OpenSnapshot to, Scope scope)
+      throws IOException {
+    try (Side before = new Side(from);
+        Side after = new Side(to)) {
+      return new Comparison(before, after, scope).run();
+    }
+  }
+
+  public long count(Change.Kind kind) {
+    return changes.stream().filter(change -> change.kind() == kind).count();
+  }
+}

@@ -1,0 +1,5 @@
+/** Compares two snapshots item by item. Its results contain no secrets. */
+@NullMarked
+package vaultsnapshot.recovery.inspect.diff;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,132 @@
+package vaultsnapshot.recovery.inspect.usage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** Finds the folders to which the entries of KV engines belong. It needs them in their order. */
+final class KvFolders {
+  /** The KV engines by the folders of their entries. */
+  private final Map<String, Engine> engines = new HashMap<>();
+
+  /** The folders of KV v2 engines. A version has the position of its folder in this list. */
+  private final List<Folder> folders = new ArrayList<>();
+
+  private final KvVersionFolders versions;
+
+  /** The engine whose secrets are in {@link #folders} and {@link #versions}. */
+  private String currentEngine = "";
+
+  private final MessageDigest sha256 = Sha256.newDigest();
+
+  /**
+   * A KV engine.
+   *
+   * @param names the prefix of the keys that contain names
+   * @param data the prefix of the keys of versions
+   */
+  private record Engine(
+      Namespace namespace, KvMount mount, String path, String names, String data, String salt) {}
+
+  /** Uses the empty file, which the caller closes. */
+  KvFolders(StagedFile scratch) {
+    versions = new KvVersionFolders(scratch);
+  }
+
+  /** Adds the mount if it is a KV engine. */
+  void add(Namespace namespace, Mount mount, String prefix) throws IOException {
+    Optional<KvMount> found = KvMount.of(mount, namespace).filter(_ -> !mount.isLogin());
+    if (found.isPresent()) {
+      KvMount kv = found.get();
+      String salt = kv.versioned() ? salt(namespace, kv) : "";
+      engines.put(
+          namespace.folderOf(mount),
+          new Engine(
+              namespace,
+              kv,
+              prefix + mount.path(),
+              kv.namePrefix(),
+              kv.storage() + "versions/",
+              salt));
+    }
+  }
+
+  private static String salt(Namespace namespace, KvMount mount) throws IOException {
+    try (EntryReader reader = namespace.open()) {
+      return reader.find(mount.storage() + "salt")
+          ? new String(namespace.decrypt(reader), StandardCharsets.UTF_8)
+          : "";
+    }
+  }
+
+  /**
+   * Returns the entry's folder, if it is a secret in one.
+   *
+   * @param mountFolder the beginning of {@code key} that names its engine
+   */
+  Optional<Folder> folderOf(String mountFolder, String key, EntryReader entry) throws IOException {
+    Engine engine = engines.get(mountFolder);
+    if (engine == null) {
+      return Optional.empty();
+    }
+    // During an upgrade, KV v2 still has secrets in the form of v1.
+    if (!engine.mount().versioned() || !key.startsWith(engine.mount().storage())) {
+      return Folder.ofSecret(engine.path(), key.substring(mountFolder.length()));
+    }
+    if (!mountFolder.equals(currentEngine)) {
+      currentEngine = mountFolder;
+      folders.clear();
+      versions.clear();
+    }
+    if (key.startsWith(engine.data())) {
+      return folderOfVersion(key, engine.data().length());
+    }
+    return key.startsWith(engine.names())
+        ? addSecret(engine, KvMetadata.read(key, engine.namespace().decrypt(entry)))
+        : Optional.empty();
+  }
+
+  /** Remembers the secret's folder for its versions, and returns it. */
+  private Optional<Folder> addSecret(Engine engine, KvMetadata secret) throws IOException {
+    Optional<Folder> folder = Folder.ofSecret(engine.path(), secret.name());
+    if (folder.isPresent()) {
+      // The secrets of a folder follow each other.
+      if (folders.isEmpty() || !folders.getLast().equals(folder.get())) {
+        folders.add(folder.get());
+      }
+      for (long version : secret.readableVersions()) {
+        byte[] hash = KvVersions.hash(sha256, engine.salt(), secret.name(), version);
+        versions.add(ByteBuffer.wrap(hash).getLong(), folders.size() - 1);
+      }
+    }
+    return folder;
+  }
+
+  /** Looks up the first 64 bits of the hash. A slash stands after its first three digits. */
+  private Optional<Folder> folderOfVersion(String key, int start) throws IOException {
+    long hash;
+    try {
+      hash =
+          HexFormat.fromHexDigitsToLong(key, start, start + 3) << 52
+              | HexFormat.fromHexDigitsToLong(key, start + 4, start + 17);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException noHash) {
+      return Optional.empty();
+    }
+    return versions.find(hash).map(folders::get);
+  }
+}

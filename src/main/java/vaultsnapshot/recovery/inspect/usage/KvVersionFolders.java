@@ -1,0 +1,102 @@
+package vaultsnapshot.recovery.inspect.usage;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import vaultsnapshot.core.stream.StagedFile;
+
+/**
+ * Remembers the folder of each version of a KV v2 engine, until the version's own entry comes. That
+ * entry has only a hash in its key, and follows the metadata of all secrets.
+ *
+ * <p>There can be many millions. So they are sorted in batches and written to a temporary file,
+ * which gets no names, only hashes and numbers. The entries are sorted by their hashes too, so each
+ * batch is read once.
+ */
+final class KvVersionFolders {
+  private static final int BATCH_SIZE = 32_768;
+  private static final int VERSION_BYTES = Long.BYTES + Integer.BYTES;
+
+  /** So many versions of each batch are in memory. */
+  private static final int READ_AHEAD = 256;
+
+  private final StagedFile file;
+  private final List<Version> unsorted = new ArrayList<>();
+  private final Queue<Batch> batches =
+      new PriorityQueue<>((one, other) -> Long.compareUnsigned(one.hash, other.hash));
+
+  private record Version(long hash, int folder) {}
+
+  /** Uses the empty file, which the caller closes. */
+  KvVersionFolders(StagedFile file) {
+    this.file = file;
+  }
+
+  /** Forgets all versions, before those of the next engine. */
+  void clear() throws IOException {
+    unsorted.clear();
+    batches.clear();
+    file.clear();
+  }
+
+  void add(long hash, int folder) throws IOException {
+    unsorted.add(new Version(hash, folder));
+    if (unsorted.size() == BATCH_SIZE) {
+      writeBatch();
+    }
+  }
+
+  /**
+   * Returns the folder of a version. Add all versions first, and ask in the order of the hashes.
+   */
+  Optional<Integer> find(long hash) throws IOException {
+    if (!unsorted.isEmpty()) {
+      writeBatch();
+    }
+    while (!batches.isEmpty() && Long.compareUnsigned(batches.element().hash, hash) < 0) {
+      advance(batches.remove());
+    }
+    return !batches.isEmpty() && batches.element().hash == hash
+        ? Optional.of(batches.element().folder)
+        : Optional.empty();
+  }
+
+  private void writeBatch() throws IOException {
+    unsorted.sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
+    ByteBuffer bytes = ByteBuffer.allocate(unsorted.size() * VERSION_BYTES);
+    unsorted.forEach(version -> bytes.putLong(version.hash()).putInt(version.folder()));
+    InputStream written = file.openAt(file.sizeBytes());
+    file.write(bytes.array());
+    advance(new Batch(written, unsorted.size()));
+    unsorted.clear();
+  }
+
+  private void advance(Batch batch) throws IOException {
+    if (batch.unread > 0) {
+      batch.unread--;
+      batch.hash = batch.in.readLong();
+      batch.folder = batch.in.readInt();
+      batches.add(batch);
+    }
+  }
+
+  /** A sorted part of the file, and the version that was last read from it. */
+  private static final class Batch {
+    private final DataInputStream in;
+    private int unread;
+    private long hash;
+    private int folder;
+
+    Batch(InputStream bytes, int versions) {
+      in = new DataInputStream(new BufferedInputStream(bytes, READ_AHEAD * VERSION_BYTES));
+      unread = versions;
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package vaultsnapshot.recovery.inspect.usage;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** Counts what fills a snapshot, and so the cluster's storage. */
+public final class StorageUsage {
+  private static final String NAMESPACES = "namespaces/";
+  private static final String LEASES = "sys/expire/id/";
+
+  private final Map<String, Sum> parts = new HashMap<>();
+  private final Map<Folder, Sum> folders = new HashMap<>();
+  private final Map<String, Sum> leases = new HashMap<>();
+
+  /** The folder of the last engine or login method, because its entries follow each other. */
+  private String mountFolder = "";
+
+  private Sum mount = new Sum();
+
+  /** The names of namespaces, engines and login methods by their folders and UUIDs. */
+  private final Map<String, String> names = new HashMap<>();
+
+  /**
+   * Some entries.
+   *
+   * @param name what they are
+   * @param bytes their size in the cluster's storage
+   */
+  public record Size(String name, long entries, long bytes) {}
+
+  private static final class Sum {
+    private long entries;
+    private long bytes;
+
+    void add(long entryBytes) {
+      entries++;
+      bytes += entryBytes;
+    }
+
+    void add(Sum other) {
+      entries += other.entries;
+      bytes += other.bytes;
+    }
+  }
+
+  private StorageUsage() {}
+
+  /** Counts without unseal keys. Then engines have only UUIDs, and KV v2 has no folders. */
+  public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
+    return new StorageUsage().count(snapshot.archive(), new KvFolders(scratch));
+  }
+
+  /**
+   * Counts a decrypted snapshot.
+   *
+   * @param scratch an empty file, which the caller closes
+   */
+  public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratch) throws IOException {
+    StorageUsage usage = new StorageUsage();
+    KvFolders kv = new KvFolders(scratch);
+    Namespace.folders(snapshot).forEach((path, folder) -> usage.names.put(folder, path));
+    for (String path : snapshot.readableNamespaces()) {
+      Namespace namespace = snapshot.namespace(path);
+      String prefix = path.isEmpty() ? "" : path + "/";
+      for (Mount mount : namespace.mounts()) {
+        usage.names.put(mount.uuid(), "%s%s (%s)".formatted(prefix, mount.path(), mount.kind()));
+        kv.add(namespace, mount, prefix);
+      }
+    }
+    return usage.count(snapshot.archive(), kv);
+  }
+
+  private StorageUsage count(SealedSnapshot.Archive archive, KvFolders kv) throws IOException {
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      while (reader.next("")) {
+        String key = reader.key();
+        int bytes = reader.entry().length;
+        add(key, bytes);
+        kv.folderOf(mountFolder, key, reader).ifPresent(folder -> sum(folders, folder).add(bytes));
+      }
+    }
+    return this;
+  }
+
+  /** Uses no patterns, which would take most of the time. */
+  private void add(String key, long bytes) {
+    if (!mountFolder.isEmpty() && key.startsWith(mountFolder)) {
+      mount.add(bytes);
+      return;
+    }
+    mountFolder = "";
+    int root = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
+    String namespace = names.getOrDefault(key.substring(0, root), key.substring(0, root));
+    boolean isLogin = key.startsWith("auth/", root);
+    int start = key.indexOf('/', root) + 1;
+    int end = key.indexOf('/', start);
+    int leaseEnd = key.lastIndexOf('/') + 1;
+    if ((isLogin || key.startsWith("logical/", root)) && end > start) {
+      String uuid = key.substring(start, end);
+      String unknown = isLogin ? "login method " : "engine ";
+      mountFolder = key.substring(0, end + 1);
+      mount = sum(parts, names.getOrDefault(uuid, namespace + unknown + uuid));
+      mount.add(bytes);
+    } else if (key.startsWith(LEASES, root) && leaseEnd > root + LEASES.length()) {
+      sum(parts, namespace + "leases").add(bytes);
+      sum(leases, namespace + key.substring(root + LEASES.length(), leaseEnd)).add(bytes);
+    } else {
+      sum(parts, namespace + describe(key.substring(root))).add(bytes);
+    }
+  }
+
+  private static String describe(String key) {
+    if (key.startsWith("sys/expire/")) {
+      return "leases"; // Each has an entry that names its token.
+    }
+    if (key.startsWith("sys/token/")) {
+      return "tokens";
+    }
+    return key.startsWith("sys/policy/") ? "policies" : "settings of the cluster";
+  }
+
+  private static <T> Sum sum(Map<T, Sum> sums, T name) {
+    return sums.computeIfAbsent(name, _ -> new Sum());
+  }
+
+  /** Returns the sizes of engines, login methods, leases and tokens, the largest first. */
+  public List<Size> parts() {
+    return sorted(parts);
+  }
+
+  /** Returns the folders of KV engines, each with all that is below it, the largest first. */
+  public List<Size> folders() {
+    Map<String, Sum> totals = new HashMap<>();
+    folders.forEach((folder, own) -> {
+      sum(totals, folder.path()).add(own);
+      folder.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
+    });
+    // A parent with nothing but one folder would repeat its row.
+    folders.forEach((folder, own) ->
+        folder
+            .parent()
+            .map(Folder::path)
+            .filter(parent -> sum(totals, parent).entries == own.entries)
+            .ifPresent(totals::remove));
+    return sorted(totals);
+  }
+
+  /** Returns the largest groups of leases, by the paths that created them. */
+  public List<Size> leases() {
+    return sorted(leases);
+  }
+
+  private static List<Size> sorted(Map<String, Sum> sums) {
+    return sums.entrySet().stream()
+        .map(sum -> new Size(sum.getKey(), sum.getValue().entries, sum.getValue().bytes))
+        .sorted(Comparator.comparingLong(Size::bytes).reversed().thenComparing(Size::name))
+        .toList();
+  }
+}

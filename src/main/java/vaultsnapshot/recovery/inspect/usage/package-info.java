@@ -1,0 +1,8 @@
+/**
+ * Counts what fills a snapshot. Start reading at {@link
+ * vaultsnapshot.recovery.inspect.usage.StorageUsage}.
+ */
+@NullMarked
+package vaultsnapshot.recovery.inspect.usage;
+
+import org.jspecify.annotations.NullMarked;

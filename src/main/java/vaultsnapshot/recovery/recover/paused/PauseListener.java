@@ -1,0 +1,25 @@
+package vaultsnapshot.recovery.recover.paused;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.restore.Stage;
+
+/** Learns what happens while the clients are paused. */
+public interface PauseListener {
+  void reached(Stage stage);
+
+  /** The command waits for these requests of clients. */
+  void waitsFor(List<String> requests);
+
+  /** Is called again and again during each wait. */
+  void pausedFor(Duration time);
+
+  /**
+   * No node can end the pause now, and the command goes on trying. Is called once.
+   *
+   * @param first the failure that stopped the restore, if there was one
+   */
+  void cannotEndYet(Optional<Exception> first, IOException reason);
+}

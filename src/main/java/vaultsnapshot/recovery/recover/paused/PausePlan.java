@@ -1,0 +1,79 @@
+package vaultsnapshot.recovery.recover.paused;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.cluster.SealableNamespace;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
+import vaultsnapshot.recovery.snapshot.edit.LostMount;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
+
+/**
+ * What {@code recover} will do while the clients are paused. Computing it changes nothing.
+ *
+ * @param mounts the engines and login methods that come back as a whole
+ * @param items the single items
+ * @param seesRequests whether the active node shows its running requests
+ * @param auditDevices those that the active node must open again
+ * @param silentStandbys the nodes that can't be asked now
+ */
+public record PausePlan(
+    PresentCluster cluster,
+    List<LostMount> mounts,
+    List<MergedItem> items,
+    SnapshotMerge merge,
+    boolean seesRequests,
+    List<String> auditDevices,
+    List<Standbys.Problem> silentStandbys,
+    List<SealableNamespace> sealable) {
+  /** Checks that the data fits into the cluster. */
+  public static PausePlan of(
+      PresentCluster cluster, OpenSnapshot older, List<LostMount> mounts, List<MergedItem> items)
+      throws IOException, InterruptedException {
+    SnapshotMerge merge =
+        new SnapshotMerge(
+            cluster.snapshot(),
+            older,
+            mounts,
+            items.stream().flatMap(item -> item.records().stream()).toList());
+    // Fails before the pause if the token for a transit seal can decrypt, but not encrypt.
+    cluster.snapshot().seal(new byte[1]);
+    RestoredMount.requirePlugins(
+        cluster.target().plugins(), mounts.stream().map(LostMount::mount).toList());
+    return new PausePlan(
+        cluster,
+        mounts,
+        items,
+        merge,
+        new RunningRequests(cluster.session(), Polling.REAL_TIME).areVisible(),
+        AuditDevices.describe(cluster.snapshot()),
+        new Standbys(cluster.session(), cluster.target(), Polling.REAL_TIME).findSilent(),
+        SealableNamespace.findAll(cluster.session(), cluster.target()));
+  }
+
+  public TargetCluster target() {
+    return cluster.target();
+  }
+
+  /** The standbys of OpenBao answer reads themselves, and a restore doesn't clear their memory. */
+  public boolean hasReadingStandbys() {
+    return target().openBao() && !target().standbys().isEmpty();
+  }
+
+  /** Returns the items that the standbys of OpenBao use only after a restart. */
+  public List<String> cachedItems() {
+    return hasReadingStandbys()
+        ? items.stream().filter(MergedItem::isCachedByStandbys).map(MergedItem::path).toList()
+        : List.of();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "plan of a pause";
+  }
+}

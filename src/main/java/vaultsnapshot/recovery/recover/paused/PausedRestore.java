@@ -1,0 +1,232 @@
+package vaultsnapshot.recovery.recover.paused;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/**
+ * Pauses the clients, takes a snapshot, adds lost data to it, and restores it.
+ *
+ * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
+ * Vault ignores a snapshot without the checksums at its end. So the end is only sent if no request
+ * is running, and the Raft index shows no other write.
+ */
+public final class PausedRestore {
+  private static final int ATTEMPTS = 3;
+
+  /** A node that has received a whole snapshot stops answering its clients in this time. */
+  private static final Duration RESTORE_START = Duration.ofSeconds(5);
+
+  private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
+
+  /**
+   * After Ctrl-C, the process ends in 25 s, and must say before that whether clients are paused.
+   */
+  private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
+
+  private final VaultSession beforePause;
+
+  /** Never waits for a rate limit, which would be the pause itself. */
+  private final VaultSession cluster;
+
+  private final PausePlan plan;
+  private final PauseListener listener;
+  private final Polling time;
+  private Effect effect = Effect.UNCHANGED;
+
+  /** The last look at the cluster. Volatile, because the HTTP client has a thread of its own. */
+  private volatile Activity activity = new Activity(0, List.of());
+
+  /** What the cluster has done since the snapshot. */
+  private record Activity(long writes, List<String> requests) {
+    boolean isQuiet() {
+      return writes == 0 && requests.isEmpty();
+    }
+  }
+
+  /**
+   * What the user chooses.
+   *
+   * @param user who runs the command, for others who find the pause
+   * @param backup an existing file, which gets the data from just before the restore
+   * @param mayLoseWrites whether the last attempt goes on although the cluster has written
+   */
+  public record Options(String user, Path backup, Path temporaryFolder, boolean mayLoseWrites) {}
+
+  public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
+    this.beforePause = cluster;
+    this.cluster = cluster.with(RateLimitWait.none());
+    this.plan = plan;
+    this.listener = listener;
+    this.time = time;
+  }
+
+  /** Does what the plan says. The pause ends in each case in which a node can be reached. */
+  public PauseResult run(Options options) {
+    try {
+      checkCluster();
+    } catch (IOException | InterruptedException failure) {
+      return new PauseResult(effect, Optional.of(failure), PauseState.NONE, 0, List.of());
+    }
+    Instant since = time.clock().instant();
+    ClientPause pause =
+        ClientPause.of(
+            plan.cluster().limits(),
+            "%s (token '%s')".formatted(options.user(), plan.cluster().tokenName()),
+            since);
+    Runnable tick = () -> listener.pausedFor(Duration.between(since, time.clock().instant()));
+    Polling polling =
+        new Polling(
+            time.clock(),
+            duration -> {
+              tick.run();
+              time.pause().pause(duration);
+            });
+    Optional<Exception> failure = Optional.empty();
+    try {
+      listener.reached(Stage.PAUSING);
+      pause.begin(cluster.data("").within(ANSWER_LIMIT));
+      sendUntilQuiet(pause, options, polling, tick);
+    } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
+      failure = Optional.of(new InterruptedException());
+    } catch (IOException | InterruptedException | RuntimeException first) {
+      failure = Optional.of(first);
+    }
+    PauseState end = endPause(pause, failure, polling);
+    return new PauseResult(effect, failure, end, activity.writes(), activity.requests());
+  }
+
+  /** Time has passed while the user read the plan. */
+  private void checkCluster() throws IOException, InterruptedException {
+    // Clients needn't be paused to find a request that never ends.
+    new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
+    ClientPause.requireNone(beforePause.data(""));
+    ClientPause.checkToken(beforePause, plan.cluster().limits());
+    if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
+      throw new ExplainedException(
+          "The rate limits have changed since you started. Run the command again.");
+    }
+  }
+
+  private void sendUntilQuiet(ClientPause pause, Options options, Polling polling, Runnable tick)
+      throws IOException, InterruptedException {
+    RunningRequests requests = new RunningRequests(cluster, polling);
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      if (attempt > 1) {
+        listener.reached(Stage.REPEATING);
+      }
+      requests.awaitEnd(listener::waitsFor);
+      boolean despiteWrites = options.mayLoseWrites() && attempt == ATTEMPTS;
+      // Each attempt needs a new mark, because its snapshot contains the previous one.
+      Restore restore = new Restore(cluster, plan.target(), listener::reached, polling);
+      try (StagedFile merged = StagedFile.createIn(options.temporaryFolder())) {
+        long raftIndex = takeSnapshot(options, merged, tick);
+        if (!pause.isStored(cluster.data("").within(ANSWER_LIMIT))) {
+          throw new ExplainedException("Another command has ended the pause. Run this one again.");
+        }
+        Step lastLook = () -> requireQuiet(requests, raftIndex, despiteWrites);
+        restore.apply(() -> new HeldBackEnd(merged, tick, lastLook), merged.sizeBytes(), false);
+        restore.requireActiveNode();
+        return;
+      } catch (NotQuietException refused) {
+        // The next attempt has a newer snapshot.
+      } finally {
+        effect = restore.effect();
+      }
+    }
+    throw new ExplainedException(
+        "The cluster kept writing during the pause, for example because leases expired or new clients connected. Try again at a quieter time, or add --allow-lost-writes.");
+  }
+
+  /**
+   * Writes the backup and the merged snapshot. Returns the last write that they certainly contain.
+   */
+  private long takeSnapshot(Options options, StagedFile merged, Runnable tick)
+      throws IOException, InterruptedException {
+    try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
+      long raftIndex =
+          cluster.within(DOWNLOAD_LIMIT).downloadTo(fresh, _ -> tick.run()).meta().index();
+      SealedSnapshot sealed =
+          new SealedSnapshot(() -> new ProgressInputStream(fresh.open(), _ -> tick.run()));
+      try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot());
+          FileChannel file = FileChannel.open(options.backup(), StandardOpenOption.WRITE)) {
+        plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
+        file.force(true);
+        plan.merge().writeMerged(paused, merged, merged::open);
+      }
+      return raftIndex;
+    }
+  }
+
+  /** The requests come first, so that the index shows the writes of all that have ended. */
+  private void requireQuiet(RunningRequests requests, long snapshotIndex, boolean despiteWrites)
+      throws IOException, InterruptedException {
+    List<String> running = requests.working();
+    long index =
+        cluster.within(ANSWER_LIMIT).vault().refreshRaftIndex(cluster.node()).raftAppliedIndex();
+    // One write is the mark by which Restore notices that the snapshot was applied.
+    activity = new Activity(index - snapshotIndex - 1, running);
+    if (!activity.isQuiet() && !despiteWrites) {
+      throw new NotQuietException();
+    }
+  }
+
+  /** Goes on after Ctrl-C, a lost connection and an election. */
+  private PauseState endPause(ClientPause pause, Optional<Exception> failure, Polling polling) {
+    boolean interrupted =
+        Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
+    listener.reached(interrupted ? Stage.ENDING_PAUSE_FIRST : Stage.ENDING_PAUSE);
+    Instant limit = time.clock().instant().plus(interrupted ? INTERRUPTED_LIMIT : RECONNECT_LIMIT);
+    // A restore that hasn't begun yet would undo the end of the pause.
+    Duration wait =
+        effect == Effect.UNCHANGED || effect == Effect.APPLIED ? Duration.ZERO : RESTORE_START;
+    boolean reported = false;
+    while (time.clock().instant().isBefore(limit)) {
+      try {
+        polling.pause().pause(wait);
+        ActiveNode active =
+            cluster.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
+        return PauseState.afterEnding(pause, cluster.at(active).data("").within(ANSWER_LIMIT));
+      } catch (InterruptedException again) {
+        listener.reached(Stage.ENDING_PAUSE_FIRST);
+        limit = time.clock().instant().plus(INTERRUPTED_LIMIT);
+      } catch (IOException reason) {
+        if (!reported) {
+          listener.cannotEndYet(failure, reason);
+        }
+        reported = true;
+        wait = Duration.ofSeconds(1);
+      }
+    }
+    return PauseState.UNKNOWN;
+  }
+
+  private static final class NotQuietException extends IOException {}
+}

@@ -1,0 +1,209 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * A secrets engine or login method of a snapshot.
+ *
+ * @param table the table that lists it, such as {@code core/mounts}
+ * @param description the server's description, with all settings
+ */
+public record Mount(String table, JsonObject description) {
+  public static final String KV_V1 = "KV v1";
+  public static final String KV_V2 = "KV v2";
+
+  private static final Pattern OWN_WORK = Pattern.compile("(static-roles?|wal)/");
+
+  private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
+
+  /** The types that both products have, although their plugin catalogs don't list them. */
+  private static final Set<String> BUILT_IN =
+      Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
+
+  /** The types that never connect to other systems. {@code cert} downloads revocation lists. */
+  private static final Set<String> SELF_CONTAINED =
+      Set.of(
+          "kv",
+          "generic",
+          "transit",
+          "pki",
+          "ssh",
+          "totp",
+          "cubbyhole",
+          "identity",
+          "system",
+          "token",
+          "userpass",
+          "approle");
+
+  /**
+   * Reads a mount of the entry {@code key}. The description stays whole, because it is written to
+   * other snapshots.
+   *
+   * @throws ExplainedException if it lacks a field that the methods here need
+   */
+  static Mount read(String key, String table, JsonObject description) throws ExplainedException {
+    Mount mount = new Mount(table, description);
+    boolean isVersioned = kindOf(description).equals(KV_V2);
+    if (Stream.of("path", "type", "uuid").map(mount::text).anyMatch(String::isEmpty)
+        || (isVersioned && mount.backendUuid().isEmpty())) {
+      throw StoredJson.unknownForm(key);
+    }
+    return mount;
+  }
+
+  private String text(String field) {
+    return Json.text(description, field).orElse("");
+  }
+
+  /** Returns the folder that KV v2 has inside {@link #folder}. */
+  public String backendUuid() {
+    return text("backend_aware_uuid");
+  }
+
+  /** Returns the path as in Vault's policies, such as {@code secret/} or {@code auth/ldap/}. */
+  public String path() {
+    return (isLogin() ? "auth/" : "") + text("path");
+  }
+
+  /** Returns the plugin's name, such as {@code kv}. */
+  public String type() {
+    return text("type");
+  }
+
+  /**
+   * Returns an engine's type and version, such as {@code KV v2} or {@code pki}.
+   *
+   * @param mount its description in a mount table or in a response of the server
+   */
+  public static String kindOf(JsonObject mount) {
+    String type = Json.text(mount, "type").orElse("");
+    if (!Set.of("kv", "generic").contains(type)) {
+      return type;
+    }
+    Optional<String> version = Json.text(Json.objectOrEmpty(mount, "options"), "version");
+    return version.equals(Optional.of("2")) ? KV_V2 : KV_V1;
+  }
+
+  /** Returns its type, and for KV its version too. */
+  public String kind() {
+    return kindOf(description);
+  }
+
+  /** Returns its plugin's place in the catalog, such as {@code auth/ldap}. */
+  public String plugin() {
+    // Before Vault 1.0, all external plugins had the type "plugin".
+    String name =
+        Json.object(description, "config")
+            .flatMap(config -> Json.text(config, "plugin_name"))
+            .filter(_ -> type().equals("plugin"))
+            .orElse(type());
+    return (isLogin() ? "auth/" : "secret/") + name;
+  }
+
+  /** Returns the folder of its entries in its namespace. */
+  public String folder() {
+    return rootType().equals("system") ? "sys/" : (isLogin() ? "auth/" : "logical/") + uuid() + "/";
+  }
+
+  public boolean isLogin() {
+    return table.endsWith("auth");
+  }
+
+  /** Returns whether every server has this type, also without a plugin. */
+  public boolean isBuiltIn() {
+    return BUILT_IN.contains(rootType());
+  }
+
+  /** In namespaces, the names of some types have a prefix. */
+  public String rootType() {
+    return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
+  }
+
+  /** Returns whether users can store data in it. Each server creates the others itself. */
+  public boolean hasUserData() {
+    // Vault 2.0 Community has an agent registry, but no way to use it.
+    return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(rootType());
+  }
+
+  /** Vault marks a mount before it removes it. The mark stays if it can't revoke the leases. */
+  public boolean isHalfRemoved() {
+    return Json.flag(description, "tainted").orElse(false);
+  }
+
+  /** Returns the keys of the entries that a new mount of this type writes by itself. */
+  Pattern initialEntries() {
+    return Pattern.compile(
+        switch (kindOf(description)) {
+          case KV_V2 -> "[^/]+/(archive/metadata|policy/metadata|config|salt|upgrading)";
+          case "pki" -> "config/(legacyMigrationBundleLog|auto-tidy-last-run)";
+          case "ssh" -> "config/migrationLog";
+          case "aws" -> "config/version";
+          case "approle" -> "salt";
+          default -> "";
+        });
+  }
+
+  /** Returns whether it works without other systems and without a plugin. */
+  public boolean isSelfContained() {
+    String version = Json.text(description, "plugin_version").orElse("");
+    return SELF_CONTAINED.contains(rootType())
+        && (version.isEmpty() || version.contains("builtin"));
+  }
+
+  /** Returns its description and those settings that aren't the default, as the API has them. */
+  public JsonObject settings() {
+    JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
+    settings
+        .asMap()
+        .replaceAll((name, value) -> name.endsWith("_lease_ttl") ? seconds(value) : value);
+    settings.add("description", description.get("description"));
+    settings.asMap().values().removeIf(value -> value == null || UNSET.contains(value.toString()));
+    return settings;
+  }
+
+  /** Converts a duration: Vault stores nanoseconds, and its API has seconds. */
+  public static JsonElement seconds(JsonElement stored) {
+    return stored instanceof JsonPrimitive nanos && nanos.isNumber()
+        ? new JsonPrimitive(Duration.ofNanos(nanos.getAsLong()).toSeconds())
+        : stored;
+  }
+
+  /** Returns whether it isn't in a namespace of Vault Enterprise. */
+  boolean isInRootNamespace() {
+    return Set.of("", "root").contains(Json.text(description, "namespace_id").orElse(""));
+  }
+
+  /** Returns the folder of its entries, below {@code logical/} or {@code auth/}. */
+  public String uuid() {
+    return text("uuid");
+  }
+
+  /**
+   * Returns whether an entry makes the server change other systems by itself: a static role, whose
+   * password it rotates, or an unfinished change.
+   *
+   * @param key the entry's key in the folder
+   */
+  public boolean isOwnWork(String key) {
+    // In these engines, users choose the keys.
+    return !Set.of("kv", "generic", "cubbyhole").contains(type())
+        && OWN_WORK.matcher(key).lookingAt();
+  }
+
+  /** Leaves out the settings, which can contain passwords. */
+  @Override
+  public String toString() {
+    return table;
+  }
+}

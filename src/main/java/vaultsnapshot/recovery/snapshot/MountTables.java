@@ -1,0 +1,61 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * The lists of a snapshot's secrets engines and login methods.
+ *
+ * <p>HashiCorp Vault has one entry for each table. OpenBao has one for each engine, below the
+ * table's name, and also reads Vault's form.
+ *
+ * @param folder the folder of a namespace; empty for the root namespace
+ */
+public record MountTables(OpenSnapshot snapshot, String folder) {
+  public static final String ENTRIES = "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
+
+  public static final List<String> TABLES =
+      List.of("core/mounts", "core/local-mounts", "core/auth", "core/local-auth");
+
+  /** Returns all engines and login methods. */
+  public List<Mount> mounts() throws IOException {
+    List<Mount> mounts = new ArrayList<>();
+    for (String table : TABLES) {
+      entries(table).values().forEach(mounts::addAll);
+    }
+    return mounts;
+  }
+
+  /** Returns whether the cluster stores its tables in Vault's form. */
+  public boolean haveVaultsForm() {
+    return haveVaultsForm(snapshot.entries().keySet());
+  }
+
+  public static boolean haveVaultsForm(Set<String> keys) {
+    return keys.contains(TABLES.getFirst());
+  }
+
+  /** Returns the mounts of a table by the keys of the entries that contain them. */
+  public Map<String, List<Mount>> entries(String table) throws IOException {
+    Map<String, List<Mount>> entries = new TreeMap<>();
+    for (String key : snapshot.keys(folder + table)) {
+      if ((key + "/").startsWith(folder + table + "/")) {
+        JsonObject content = snapshot.json(key).orElseThrow();
+        List<JsonObject> all =
+            content.has("entries") ? Json.objects(content, "entries") : List.of(content);
+        List<Mount> mounts = new ArrayList<>();
+        for (JsonObject description : all) {
+          mounts.add(Mount.read(key, table, description));
+        }
+        entries.put(key, List.copyOf(mounts));
+      }
+    }
+    return entries;
+  }
+}

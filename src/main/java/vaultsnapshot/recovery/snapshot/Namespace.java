@@ -1,0 +1,208 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * The secrets engines of one namespace in a snapshot, and their decrypted entries.
+ *
+ * <p>OpenBao repeats the structure of the whole snapshot below {@code namespaces/UUID/}.
+ */
+public final class Namespace {
+  public static final String LIST = "core/namespaces/";
+
+  private final OpenSnapshot snapshot;
+  private final String path;
+  private final String folder;
+  private final List<Mount> mounts;
+
+  private record Stored(String uuid, String path) {}
+
+  private Namespace(OpenSnapshot snapshot, String path, String folder) throws IOException {
+    this.path = path;
+    this.snapshot = snapshot;
+    this.folder = folder;
+    this.mounts =
+        new MountTables(snapshot, folder)
+            .mounts().stream()
+                // Vault keeps the engines of all namespaces in one table.
+                .filter(mount -> !folder.isEmpty() || mount.isInRootNamespace())
+                .toList();
+  }
+
+  /**
+   * Finds a namespace.
+   *
+   * @param path without a slash at its end; empty for the root namespace
+   * @throws IOException if the snapshot doesn't have it, or if the cluster's keys don't open it
+   */
+  static Namespace find(OpenSnapshot snapshot, String path) throws IOException {
+    if (path.isEmpty()) {
+      return new Namespace(snapshot, "", "");
+    }
+    Map<String, String> folders = folders(snapshot);
+    String folder = folders.get(path + "/");
+    if (folder == null) {
+      throw new ExplainedException(
+          "The snapshot has no namespace '%s'. Check VAULT_NAMESPACE. The snapshot has: %s"
+              .formatted(path, Printable.line(String.join(", ", folders.keySet()))));
+    }
+    if (hasOwnKeys(snapshot, folder)) {
+      throw new ExplainedException(
+          "The namespace '%s' has its own unseal keys, so it can't be read.".formatted(path));
+    }
+    return new Namespace(snapshot, path, folder);
+  }
+
+  /** Returns the folders of all namespaces by their paths, except those below one with own keys. */
+  public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
+    Map<String, String> folders = new TreeMap<>();
+    addChildren(snapshot, "", folders);
+    return folders;
+  }
+
+  private static void addChildren(OpenSnapshot snapshot, String parent, Map<String, String> folders)
+      throws IOException {
+    for (String key : snapshot.keys(parent + LIST)) {
+      Stored child = snapshot.read(key, Stored.class).orElseThrow();
+      String folder = "namespaces/" + child.uuid() + "/";
+      folders.put(child.path(), folder);
+      if (!hasOwnKeys(snapshot, folder)) {
+        addChildren(snapshot, folder, folders);
+      }
+    }
+  }
+
+  /** Returns whether the cluster's keys don't open the namespace. */
+  public static boolean hasOwnKeys(OpenSnapshot snapshot, String folder) {
+    return snapshot.entries().containsKey(folder + Keyring.ENTRY);
+  }
+
+  /** Returns its path without a slash at its end. It is empty for the root namespace. */
+  public String path() {
+    return path;
+  }
+
+  public boolean isOfOpenBao() {
+    return ServerVersion.isOpenBao(snapshot.entries().keySet());
+  }
+
+  public OpenSnapshot snapshot() {
+    return snapshot;
+  }
+
+  /** Returns the engines and login methods. */
+  public List<Mount> mounts() {
+    return mounts;
+  }
+
+  /** Returns the paths of the engines and login methods that users enabled. */
+  public List<String> enginePaths() {
+    return mounts.stream()
+        .filter(Mount::hasUserData)
+        .map(Mount::path)
+        .sorted()
+        .map(Printable::line)
+        .toList();
+  }
+
+  /** Returns the engine or login method that has {@code path}. */
+  public Optional<Mount> engineOf(String path) {
+    return mounts.stream()
+        .filter(engine -> path.startsWith(engine.path()))
+        .max(Comparator.comparingInt(engine -> engine.path().length()));
+  }
+
+  /** Opens the entries at their beginning. The caller closes the reader. */
+  public EntryReader open() throws IOException {
+    return new EntryReader(snapshot.archive().open());
+  }
+
+  public byte[] decrypt(EntryReader entry) throws IOException {
+    return content(entry).read();
+  }
+
+  /** Returns the entry's content, which stays readable after the reader has moved on. */
+  public Content<byte[]> content(EntryReader entry) {
+    String key = entry.key();
+    byte[] value = entry.value();
+    return () -> snapshot.keyring().decrypt(key, value);
+  }
+
+  /** Returns the folder of the namespace itself. It is empty for the root namespace. */
+  public String folder() {
+    return folder;
+  }
+
+  /** Returns the folder of the entries of an engine or login method. */
+  public String folderOf(Mount mount) {
+    return folder + mount.folder();
+  }
+
+  /** Returns the entries of an engine that match, by their keys below the engine. */
+  public Map<String, JsonObject> entries(Mount engine, Pattern keys) throws IOException {
+    return read(folderOf(engine), keys);
+  }
+
+  /**
+   * Fails if the server was removing the mount's entries, which it does one by one. Call it before
+   * you treat them as all that there were.
+   */
+  public void requireComplete(Mount mount) throws MissingFromSnapshotException {
+    if (mount.isHalfRemoved() || isAlsoInAnotherNamespace(mount)) {
+      throw new MissingFromSnapshotException(
+          "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot, or type the paths of single items."
+              .formatted(Printable.line((path.isEmpty() ? "" : path + "/") + mount.path())));
+    }
+  }
+
+  /** OpenBao lists a mount in both namespaces while it moves the entries between them. */
+  private boolean isAlsoInAnotherNamespace(Mount mount) {
+    String end = "/" + mount.uuid();
+    return snapshot.entries().keySet().stream()
+        .filter(key -> key.endsWith(end) && key.matches(MountTables.ENTRIES))
+        .anyMatch(key -> !key.startsWith(folder + "core/"));
+  }
+
+  /** Returns whether users have stored nothing in an engine or login method. */
+  public boolean isEmpty(Mount mount) throws IOException {
+    String prefix = folderOf(mount);
+    try (EntryReader reader = open()) {
+      while (reader.next(prefix)) {
+        if (!mount.initialEntries().matcher(reader.key().substring(prefix.length())).matches()) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Returns the policies by their names. */
+  public Map<String, JsonObject> policies() throws IOException {
+    return read(folder + "sys/policy/", Pattern.compile(".+"));
+  }
+
+  private Map<String, JsonObject> read(String prefix, Pattern keys) throws IOException {
+    Map<String, JsonObject> entries = new TreeMap<>();
+    try (EntryReader reader = open()) {
+      while (reader.next(prefix)) {
+        String name = reader.key().substring(prefix.length());
+        if (keys.matcher(name).matches()) {
+          entries.put(name, StoredJson.parse(reader.key(), decrypt(reader)));
+        }
+      }
+    }
+    return entries;
+  }
+}

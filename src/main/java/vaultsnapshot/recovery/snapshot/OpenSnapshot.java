@@ -1,0 +1,193 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * A snapshot whose keys are decrypted.
+ *
+ * @param entries the entries that describe the cluster and its seal, as they are stored
+ * @param rootKeys the content of the entry {@value SealedSnapshot#ROOT_KEY}
+ * @param rootKeyMessage that entry's message, which the seal encrypted
+ * @param sealKey the AES key of that message; empty with a transit seal or a spare key
+ * @param unsealKeys the keys that the user entered; none with KMS
+ * @param unwrapper the seal's key, for other messages that contain an encrypted AES key
+ * @param seals the seal of the root key, and that of the checksums
+ * @param isAuthentic whether the sealed checksums show that the cluster wrote the archive. It is
+ *     false if they name a key that isn't available, or isn't known to be the cluster's
+ */
+@SuppressWarnings("ArrayRecordComponent") // Keys can be erased only in arrays.
+public record OpenSnapshot(
+    SealedSnapshot.Archive archive,
+    SortedMap<String, byte[]> entries,
+    Keyring keyring,
+    byte[] rootKeys,
+    SealedMessage rootKeyMessage,
+    byte[] sealKey,
+    List<byte[]> unsealKeys,
+    SealKeyUnwrapper unwrapper,
+    List<Seal> seals,
+    boolean isAuthentic)
+    implements AutoCloseable {
+  public static final String CLUSTER = "core/cluster/local/info";
+
+  /** Opens another snapshot of the cluster with a copy of these keys. */
+  OpenSnapshot keysFor(
+      SealedSnapshot.Archive other, SortedMap<String, byte[]> itsEntries, boolean isAuthentic) {
+    return new OpenSnapshot(
+        other,
+        itsEntries,
+        new Keyring(keyring),
+        rootKeys.clone(),
+        rootKeyMessage,
+        sealKey.clone(),
+        unsealKeys.stream().map(byte[]::clone).toList(),
+        unwrapper,
+        seals,
+        isAuthentic);
+  }
+
+  /** Encrypts as the cluster's seal does. A spare key can't do that. */
+  public byte[] seal(byte[] content) throws IOException {
+    if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
+      throw new UnavailableKeyException("This needs the KMS key. A spare key can only read.");
+    }
+    return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
+  }
+
+  /** Returns all secrets engines and login methods. */
+  public List<Mount> mounts() throws IOException {
+    return new MountTables(this, "").mounts();
+  }
+
+  /**
+   * Returns the data of a namespace.
+   *
+   * @param path without a slash at its end; empty for the root namespace
+   * @throws IOException if the snapshot doesn't have it, or if the cluster's keys don't open it
+   */
+  public Namespace namespace(String path) throws IOException {
+    return Namespace.find(this, path);
+  }
+
+  /** Returns the paths of all namespaces except the root namespace. */
+  public Set<String> namespaces() throws IOException {
+    return Namespace.folders(this).keySet();
+  }
+
+  /**
+   * Returns the beginning of a path that names namespaces, with its slash, or an empty text.
+   *
+   * @param base the namespace in which the user has typed the path, as for {@link #namespace}
+   */
+  public String namespacePrefix(String base, String path) throws IOException {
+    String above = base.isEmpty() ? "" : base + "/";
+    return namespaces().stream()
+        .filter(each -> each.startsWith(above) && (above + path).startsWith(each))
+        .map(each -> each.substring(above.length()))
+        .max(Comparator.comparingInt(String::length))
+        .orElse("");
+  }
+
+  /** Returns the paths that {@link #namespace} accepts, also the empty one. */
+  public List<String> readableNamespaces() throws IOException {
+    return Stream.concat(
+            Stream.of(""),
+            Namespace.folders(this).entrySet().stream()
+                .filter(namespace -> !Namespace.hasOwnKeys(this, namespace.getValue()))
+                .map(namespace -> namespace.getKey().replaceFirst("/$", "")))
+        .toList();
+  }
+
+  /** Returns the {@code name} and {@code id} of the cluster that wrote the snapshot. */
+  public Optional<JsonObject> cluster() throws IOException {
+    return json(CLUSTER);
+  }
+
+  /** Decrypts every entry and returns the number of entries for each result. */
+  public Map<String, Long> decryptAll() throws IOException {
+    Map<String, Long> counts = new TreeMap<>();
+    Set<String> readable = new HashSet<>(Namespace.folders(this).values());
+    readable.removeIf(folder -> Namespace.hasOwnKeys(this, folder));
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      while (reader.next("")) {
+        String key = reader.key();
+        boolean encrypted = Keyring.isEncrypted(reader.value());
+        boolean unreadable =
+            key.startsWith("namespaces/")
+                && !readable.contains(
+                    key.substring(0, key.indexOf('/', "namespaces/".length()) + 1));
+        if (encrypted && !unreadable && !key.equals(Keyring.ENTRY)) {
+          keyring.decrypt(key, reader.value());
+        }
+        counts.merge(
+            unreadable
+                ? "not decrypted, in namespaces with their own keys"
+                : encrypted ? "decrypted" : "stored unencrypted by the cluster",
+            1L,
+            Long::sum);
+      }
+    }
+    return counts;
+  }
+
+  /** Returns the keys of those {@link #entries} that begin with {@code prefix}. */
+  public Set<String> keys(String prefix) {
+    return entries.subMap(prefix, prefix + Character.MAX_VALUE).keySet();
+  }
+
+  /** Returns the decrypted content of one of {@link #entries}. */
+  public Optional<byte[]> content(String key) throws DamagedArchiveException {
+    byte[] value = entries.get(key);
+    return value == null ? Optional.empty() : Optional.of(keyring.decrypt(key, value));
+  }
+
+  /** Decrypts an entry that contains JSON. */
+  public JsonObject json(String key, byte[] value) throws IOException {
+    return StoredJson.parse(key, keyring.decrypt(key, value));
+  }
+
+  /** Returns the decrypted JSON of one of {@link #entries}. */
+  public Optional<JsonObject> json(String key) throws IOException {
+    byte[] value = entries.get(key);
+    return value == null ? Optional.empty() : Optional.of(json(key, value));
+  }
+
+  /** Reads one of {@link #entries} into a record, as {@link StoredJson} does. */
+  public <T extends Record> Optional<T> read(String key, Class<T> form) throws IOException {
+    Optional<JsonObject> json = json(key);
+    return json.isEmpty() ? Optional.empty() : Optional.of(StoredJson.read(key, json.get(), form));
+  }
+
+  @Override
+  public String toString() {
+    return "open snapshot";
+  }
+
+  /** Erases all keys. */
+  @Override
+  public void close() {
+    Arrays.fill(rootKeys, (byte) 0);
+    Arrays.fill(sealKey, (byte) 0);
+    unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
+    keyring.close();
+  }
+}

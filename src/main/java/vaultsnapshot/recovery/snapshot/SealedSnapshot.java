@@ -1,0 +1,331 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.annotations.SerializedName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealedChecksums;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/** Decrypts a snapshot. Verify its archive first. */
+public final class SealedSnapshot {
+  static final String SEAL_CONFIG = "core/seal-config";
+  public static final String ROOT_KEY = SealEntries.ROOT_KEY;
+  public static final String OTHER_CLUSTER =
+      "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot, or bring back all of this one with 'restore'.";
+
+  /**
+   * These open the other entries, or describe the cluster. The list of locked users in {@code
+   * core/login/} is left out, because it can be long.
+   */
+  private static final Pattern CORE_ENTRIES =
+      Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt");
+
+  /** These folders can have millions of entries, but none of those above. */
+  private static final Pattern LARGE_FOLDERS =
+      Pattern.compile(
+          "(namespaces/[^/]+/)?(auth|logical|core/login|sys/expire|sys/token/(id|accessor|parent))/");
+
+  /** The limit for all entries in {@link #entries} together. Real clusters have a few MB. */
+  private static final int MAX_CORE_MIB = 256;
+
+  /** About so much memory is needed for each entry, besides its bytes. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  private record SealConfig(
+      String type, @SerializedName("secret_threshold") Optional<Integer> threshold) {}
+
+  /**
+   * Where a snapshot comes from.
+   *
+   * @param location a path or address
+   * @param storedAt when S3 stored it, if it comes from there
+   */
+  public record Source(String location, Optional<Instant> storedAt) {}
+
+  private final Archive archive;
+  private final Source source;
+  private final Instant takenAt;
+  private final SortedMap<String, byte[]> entries = new TreeMap<>();
+  private final SealedChecksums checksums;
+
+  /** Reads a snapshot that has no name, such as a fresh one of a running cluster. */
+  public SealedSnapshot(Archive archive) throws IOException {
+    this(archive, new Source("of the running cluster", Optional.empty()));
+  }
+
+  /** Reads the entries that are needed to decrypt the others. */
+  public SealedSnapshot(Archive archive, Source source) throws IOException {
+    this.archive = archive;
+    this.source = source;
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      takenAt = reader.archive().time();
+      long bytes = 0;
+      while (reader.next("")) {
+        String key = reader.key();
+        Matcher large = LARGE_FOLDERS.matcher(key);
+        if (large.lookingAt()) {
+          reader.skipMostOf(large.group());
+        } else if (CORE_ENTRIES.matcher(key).matches()) {
+          bytes += reader.entry().length + OVERHEAD_BYTES;
+          if (bytes > MAX_CORE_MIB << 20) {
+            throw new ExplainedException(
+                "The snapshot can't be read, because its entries in core/ have more than %d MiB."
+                    .formatted(MAX_CORE_MIB));
+          }
+          entries.put(key, reader.value());
+        }
+      }
+      checksums =
+          new SealedChecksums(
+              reader.archive().readSums(), new SealedMessage(reader.archive().readSealedSums()));
+    }
+  }
+
+  /** The archive. It is read several times. */
+  @FunctionalInterface
+  public interface Archive {
+    /** Opens the archive at its beginning, for an {@link EntryReader}, which closes it. */
+    InputStream open() throws IOException;
+  }
+
+  public Archive archive() {
+    return archive;
+  }
+
+  public Source source() {
+    return source;
+  }
+
+  public String location() {
+    return source.location();
+  }
+
+  /** Returns when the server began to write the archive, rounded to seconds. */
+  public Instant takenAt() {
+    return takenAt;
+  }
+
+  /** Returns the seal's type, such as {@code shamir} or {@code awskms}. */
+  public String sealType() throws IOException {
+    return sealConfig().type();
+  }
+
+  /** Returns the seal whose key {@link #unseal} needs. */
+  public Seal seal() throws IOException {
+    return Seal.of(sealType(), rootKeyMessage());
+  }
+
+  SealedChecksums checksums() {
+    return checksums;
+  }
+
+  /** Returns {@link #seal}, unless the seal got another key while the server was running. */
+  Seal sealOfChecksums() throws IOException {
+    return Seal.of(sealType(), checksums.message());
+  }
+
+  /** Clusters from before Vault 1.3 store no root key until their first rekey. */
+  SealedMessage rootKeyMessage() {
+    return new SealedMessage(entries.getOrDefault(ROOT_KEY, checksums.message().bytes()));
+  }
+
+  /** Returns the hash of an entry in {@code core/} as it is stored. */
+  String sha256(String key) {
+    return Sha256.hex(entries.getOrDefault(key, new byte[0]));
+  }
+
+  /** Returns the number of unseal keys that {@link #unseal} needs. */
+  public int requiredUnsealKeys() throws IOException {
+    return sealConfig()
+        .threshold()
+        .filter(keys -> keys >= 1 && keys <= 255)
+        .orElseThrow(() -> StoredJson.unknownForm(SEAL_CONFIG));
+  }
+
+  /**
+   * Returns the IDs of the keys that a static seal needs. After a rotation, OpenBao without
+   * recovery keys keeps the previous key for the root key, and seals the checksums with the current
+   * one.
+   */
+  public List<String> staticKeyIds() throws IOException {
+    return checksums.message().isWellFormed()
+        ? Stream.of(seal().keyId(), sealOfChecksums().keyId()).distinct().toList()
+        : List.of(seal().keyId());
+  }
+
+  /** Returns the one of {@code keys} that has this ID. */
+  public byte[] staticKey(String id, List<byte[]> keys) throws IOException {
+    SealedMessage message = id.equals(seal().keyId()) ? rootKeyMessage() : checksums.message();
+    for (byte[] key : keys) {
+      if (message.isOpenedBy(SealKeyUnwrapper.of(key))) {
+        return key;
+      }
+    }
+    throw new WrongKeyException(
+        "This key doesn't open the snapshot. Enter the key that had the ID '%s' in the server's configuration, not a recovery key."
+            .formatted(Printable.line(id)));
+  }
+
+  /**
+   * Like {@link #unseal(SealKeyUnwrapper)}, with the keys of a Shamir or static seal. The opened
+   * snapshot keeps a copy of them.
+   */
+  public OpenSnapshot unseal(List<byte[]> unsealKeys) throws IOException {
+    if (seal().isStatic()) {
+      return unseal((id, _) -> staticKey(id, unsealKeys).clone(), unsealKeys);
+    }
+    byte[] combined = ShamirShares.combine(unsealKeys);
+    try {
+      return unseal(SealKeyUnwrapper.of(combined), unsealKeys);
+    } finally {
+      Arrays.fill(combined, (byte) 0);
+    }
+  }
+
+  /**
+   * Checks that the cluster wrote this archive, and decrypts its keys.
+   *
+   * @throws WrongKeyException if the key belongs to another cluster or was replaced
+   * @throws vaultsnapshot.core.archive.DamagedArchiveException if the archive was changed
+   */
+  public OpenSnapshot unseal(SealKeyUnwrapper sealKey) throws IOException {
+    return unseal(sealKey, List.of());
+  }
+
+  private OpenSnapshot unseal(SealKeyUnwrapper sealKey, List<byte[]> unsealKeys)
+      throws IOException {
+    SealedMessage message = rootKeyMessage();
+    if (message.isFromEnterprise() || !Keyring.isEncrypted(entry(Keyring.ENTRY))) {
+      throw new ExplainedException(
+          "This snapshot comes from Vault Enterprise, whose snapshots can't be read.");
+    }
+    byte[] key = message.unwrapKey(sealKey);
+    Optional<byte[]> decrypted = sealKey.decrypt(message, key);
+    if (decrypted.isEmpty() && message.hasWrappedKey()) {
+      // The service has confirmed that it is the right key.
+      throw SealedChecksums.changed();
+    }
+    if (decrypted.isEmpty()) {
+      throw new WrongKeyException(sealKey.wrongKeyAdvice());
+    }
+    byte[] content = decrypted.get();
+    checksums.check(sealKey);
+    // The root keys are a JSON array with one base64 string.
+    byte[] rootKeys =
+        entries.containsKey(ROOT_KEY) ? content : jsonArray(Base64.getEncoder().encode(key));
+    byte[] rootKey = firstKey(rootKeys);
+    try {
+      Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
+      return new OpenSnapshot(
+          archive,
+          entries,
+          keyring,
+          rootKeys,
+          message,
+          key,
+          unsealKeys.stream().map(byte[]::clone).toList(),
+          // The caller erases the keys that the user entered.
+          unsealKeys.isEmpty() ? sealKey : SealKeyUnwrapper.unavailable(),
+          List.of(seal(), sealOfChecksums()),
+          // Anybody can seal checksums with a KMS key of their own.
+          !checksums.message().hasWrappedKey() || seal().hasKeyOf(sealOfChecksums()));
+    } finally {
+      Arrays.fill(rootKey, (byte) 0);
+    }
+  }
+
+  /** Decrypts the keyring without the seal, and so without checking the sealed checksums. */
+  OpenSnapshot unsealWithRootKey(byte[] rootKey) throws IOException {
+    Keyring keyring = new Keyring(entry(Keyring.ENTRY), rootKey);
+    byte[] text = Base64.getEncoder().encode(rootKey);
+    byte[] rootKeys = jsonArray(text);
+    Arrays.fill(text, (byte) 0);
+    return new OpenSnapshot(
+        archive,
+        entries,
+        keyring,
+        rootKeys,
+        rootKeyMessage(),
+        new byte[0],
+        List.of(),
+        SealKeyUnwrapper.unavailable(),
+        List.of(seal(), sealOfChecksums()),
+        false);
+  }
+
+  /** Like {@link #unsealWith(OpenSnapshot, SealKeyUnwrapper)}, with the seal of {@code newer}. */
+  public OpenSnapshot unsealWith(OpenSnapshot newer) throws IOException {
+    return unsealWith(newer, newer.unwrapper());
+  }
+
+  /**
+   * Checks that the cluster wrote this archive, and decrypts it with the keys of a newer snapshot
+   * of the same cluster. This also works after a rekey, because the keyring has all earlier keys.
+   *
+   * @param external the keys outside the cluster, in case that this snapshot's seal has one
+   * @throws ExplainedException if it is another cluster
+   * @throws DamagedArchiveException if the archive was changed
+   */
+  public OpenSnapshot unsealWith(OpenSnapshot newer, SealKeyUnwrapper external) throws IOException {
+    try (OpenSnapshot unchecked = newer.keysFor(archive, entries, false)) {
+      try {
+        unchecked.mounts();
+      } catch (DamagedArchiveException otherKeys) {
+        throw new ExplainedException(OTHER_CLUSTER, otherKeys);
+      }
+      boolean isAuthentic = new OlderSnapshotCheck(this, unchecked, newer, external).isAuthentic();
+      return newer.keysFor(archive, entries, isAuthentic);
+    }
+  }
+
+  /** Uses no parser, whose texts couldn't be erased. */
+  static byte[] firstKey(byte[] rootKeys) throws ExplainedException {
+    try {
+      return Base64.getDecoder().decode(Arrays.copyOfRange(rootKeys, 2, rootKeys.length - 2));
+    } catch (IllegalArgumentException otherForm) {
+      throw StoredJson.unknownForm(ROOT_KEY);
+    }
+  }
+
+  private static byte[] jsonArray(byte[] text) {
+    return ByteBuffer.allocate(text.length + 4)
+        .put(new byte[] {'[', '"'})
+        .put(text)
+        .put(new byte[] {'"', ']'})
+        .array();
+  }
+
+  private SealConfig sealConfig() throws IOException {
+    return StoredJson.read(SEAL_CONFIG, entry(SEAL_CONFIG), SealConfig.class);
+  }
+
+  private byte[] entry(String key) throws IOException {
+    return Optional.ofNullable(entries.get(key))
+        .orElseThrow(() ->
+            new ExplainedException(
+                "The snapshot has no entry %s, so it can't be read.".formatted(key)));
+  }
+}

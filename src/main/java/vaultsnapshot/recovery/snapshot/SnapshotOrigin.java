@@ -1,0 +1,81 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * Collects what a snapshot shows of its cluster without any key. {@link
+ * vaultsnapshot.core.archive.ArchiveVerifier} passes the entries.
+ */
+public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
+  private static final String ENGINES = "logical/";
+
+  private final Set<String> engineIds = new HashSet<>();
+  private final Set<String> coreKeys = new HashSet<>();
+  private final Map<String, byte[]> sealEntries = new HashMap<>();
+
+  @Override
+  public void accept(String key, byte[] value) {
+    if (key.startsWith(ENGINES)) {
+      int end = key.indexOf('/', ENGINES.length());
+      engineIds.add(key.substring(ENGINES.length(), end < 0 ? key.length() : end));
+    } else if (key.equals(SealedSnapshot.SEAL_CONFIG) || key.equals(SealedSnapshot.ROOT_KEY)) {
+      sealEntries.put(key, value);
+    } else if (key.startsWith("core/")) {
+      coreKeys.add(key);
+    }
+  }
+
+  /**
+   * Reads an archive's {@code core/}, which shows seal, product and version, without verifying it.
+   */
+  public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
+    SnapshotOrigin origin = new SnapshotOrigin();
+    try (EntryReader reader = new EntryReader(archive)) {
+      while (reader.next("core/")) {
+        origin.accept(reader.key(), reader.value());
+      }
+    }
+    return origin;
+  }
+
+  /** Returns the newest version that the cluster ever ran. */
+  public ServerVersion newestVersion() {
+    return ServerVersion.newest(coreKeys);
+  }
+
+  /** Returns the keys of the entries in {@code core/}. */
+  public Set<String> coreKeys() {
+    return coreKeys;
+  }
+
+  public boolean isOpenBao() {
+    return ServerVersion.isOpenBao(coreKeys);
+  }
+
+  /** Returns the UUIDs of the secrets engines that contain data. */
+  public Set<String> engineIds() {
+    return engineIds;
+  }
+
+  /** Returns the seal of the cluster when it wrote the snapshot. */
+  public Seal seal() {
+    byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG, new byte[0]);
+    byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY, new byte[0]);
+    String type =
+        Json.object(new String(configuration, StandardCharsets.UTF_8))
+            .flatMap(json -> Json.line(json, "type"))
+            .orElse("");
+    return Seal.of(type, new SealedMessage(rootKey));
+  }
+}

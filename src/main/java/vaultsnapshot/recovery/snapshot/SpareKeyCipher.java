@@ -1,0 +1,70 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.storage.AesGcm;
+
+/** Encrypts and decrypts the root key in a {@link SpareKey}. */
+final class SpareKeyCipher {
+  private static final int SALT_BYTES = 32;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private SpareKeyCipher() {}
+
+  /** Returns a spare key with a new salt. The other fields are those of {@link SpareKey}. */
+  static SpareKey encrypt(
+      Instant now,
+      SealedMessage storedRootKey,
+      SealedMessage storedRecoveryKey,
+      int threshold,
+      byte[] rootKey,
+      byte[] recoveryKey) {
+    byte[] salt = new byte[SALT_BYTES];
+    RANDOM.nextBytes(salt);
+    Base64.Encoder base64 = Base64.getEncoder();
+    SpareKey header =
+        new SpareKey(
+            now.truncatedTo(ChronoUnit.SECONDS).toString(),
+            storedRootKey.keyId(),
+            base64.encodeToString(storedRootKey.wrappedKey()),
+            threshold,
+            Sha256.hex(storedRootKey.bytes()),
+            Sha256.hex(storedRecoveryKey.bytes()),
+            base64.encodeToString(salt),
+            "");
+    byte[] key = derive(header, recoveryKey);
+    byte[] encrypted = AesGcm.encrypt(key, rootKey, header.header());
+    Arrays.fill(key, (byte) 0);
+    return header.withEncryptedRootKey(base64.encodeToString(encrypted));
+  }
+
+  /** Returns the root key, or nothing if the recovery keys are wrong or a field was changed. */
+  static Optional<byte[]> decrypt(SpareKey spare, byte[] recoveryKey) {
+    byte[] key = derive(spare, recoveryKey);
+    Optional<byte[]> rootKey =
+        AesGcm.decrypt(
+            key, Base64.getDecoder().decode(spare.encryptedRootKey()), 0, spare.header());
+    Arrays.fill(key, (byte) 0);
+    return rootKey;
+  }
+
+  /**
+   * HKDF-SHA256 (RFC 5869) for 32 bytes. Vault makes the recovery key its AES key while it migrates
+   * to unseal keys, so that key mustn't encrypt anything else itself.
+   */
+  private static byte[] derive(SpareKey spare, byte[] recoveryKey) {
+    byte[] extracted = Sha256.hmac(Base64.getDecoder().decode(spare.salt()), recoveryKey);
+    byte[] key =
+        Sha256.hmac(extracted, (SpareKey.LABEL + "\1").getBytes(StandardCharsets.US_ASCII));
+    Arrays.fill(extracted, (byte) 0);
+    return key;
+  }
+}

@@ -1,0 +1,98 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.annotations.SerializedName;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealedChecksums;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/** Makes a spare key from a snapshot that KMS has opened. Closing it erases the recovery key. */
+public final class SpareKeyMaker implements AutoCloseable {
+  private static final String RECOVERY_CONFIG = "core/recovery-config";
+
+  private final OpenSnapshot snapshot;
+  private final SealedMessage storedRecoveryKey;
+  private final byte[] recoveryKey;
+  private final int threshold;
+
+  private record RecoveryConfig(@SerializedName("secret_threshold") Optional<Integer> threshold) {}
+
+  /** Fails if a spare key wouldn't work for this cluster. */
+  public SpareKeyMaker(OpenSnapshot snapshot) throws IOException {
+    this.snapshot = snapshot;
+    byte[] config = snapshot.entries().getOrDefault(RECOVERY_CONFIG, new byte[] {'{', '}'});
+    threshold =
+        StoredJson.read(RECOVERY_CONFIG, config, RecoveryConfig.class).threshold().orElse(0);
+    byte[] stored = snapshot.entries().get(SealEntries.RECOVERY_KEY);
+    if (stored == null || threshold < 1) {
+      throw new ExplainedException(
+          "The cluster has no recovery keys, which a spare key needs. Create them, take a backup, and try again.");
+    }
+    storedRecoveryKey = new SealedMessage(stored);
+    Seal seal = snapshot.seals().getFirst();
+    if (!snapshot.isAuthentic() || !seal.hasKeyOf(Seal.of(seal.type(), storedRecoveryKey))) {
+      throw new ExplainedException(
+          "The snapshot is sealed with two KMS keys, so a spare key wouldn't open it. If you changed the cluster's key, restart its nodes, take a backup, and try again. Otherwise the snapshot is forged.");
+    }
+    recoveryKey =
+        storedRecoveryKey.open(snapshot.unwrapper()).orElseThrow(SealedChecksums::changed);
+  }
+
+  /** Fails unless the cluster unseals with AWS KMS. */
+  public static void requireKms(Seal seal) throws ExplainedException {
+    if (!seal.allowsSpareKey()) {
+      throw new ExplainedException(
+          "Spare keys are only for clusters that unseal with AWS KMS, but the snapshot has the seal '%s'."
+              .formatted(Printable.line(seal.type())));
+    }
+  }
+
+  /** Returns how many recovery keys {@link #make} needs. */
+  public int threshold() {
+    return threshold;
+  }
+
+  /**
+   * Returns a new spare key.
+   *
+   * @throws WrongKeyException if these aren't the cluster's recovery keys
+   */
+  public SpareKey make(List<byte[]> shares, Instant now) throws IOException {
+    byte[] combined = ShamirShares.combine(shares);
+    boolean areRight = MessageDigest.isEqual(combined, recoveryKey);
+    Arrays.fill(combined, (byte) 0);
+    if (!areRight) {
+      throw new WrongKeyException(
+          "These aren't the recovery keys that the cluster had when the snapshot was taken. Check for typing errors. If the keys are new, take a backup first.");
+    }
+    byte[] rootKey = SealedSnapshot.firstKey(snapshot.rootKeys());
+    try {
+      SpareKey made =
+          SpareKeyCipher.encrypt(
+              now, snapshot.rootKeyMessage(), storedRecoveryKey, threshold, rootKey, recoveryKey);
+      // A file that can't be read must show now, not in an outage.
+      SpareKey read = SpareKey.fromJson("that was just made", made.toJson());
+      new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(read)).unseal(shares).close();
+      return read;
+    } finally {
+      Arrays.fill(rootKey, (byte) 0);
+    }
+  }
+
+  @Override
+  public void close() {
+    Arrays.fill(recoveryKey, (byte) 0);
+  }
+}

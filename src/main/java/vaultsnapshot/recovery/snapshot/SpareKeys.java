@@ -1,0 +1,128 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+
+/**
+ * Opens a snapshot with a spare key instead of KMS.
+ *
+ * <p>That skips the check of the sealed checksums, so a forger would like to force it. But only the
+ * recovery keys can make a spare key, and it says which KMS key must be unavailable.
+ */
+public final class SpareKeys {
+  private final SealedSnapshot snapshot;
+  private final List<SpareKey> candidates;
+
+  /** Keeps those of {@code all} whose KMS key both sealed messages of the snapshot name. */
+  public SpareKeys(SealedSnapshot snapshot, List<SpareKey> all) throws IOException {
+    this.snapshot = snapshot;
+    Seal seal = snapshot.seal();
+    String ofChecksums = snapshot.sealOfChecksums().keyId();
+    this.candidates =
+        all.stream()
+            .filter(spare ->
+                seal.allowsSpareKey() && spare.isFor(seal.keyId()) && spare.isFor(ofChecksums))
+            .toList();
+  }
+
+  public boolean isEmpty() {
+    return candidates.isEmpty();
+  }
+
+  /** Returns how many recovery keys they need. The number can change with the keys. */
+  public List<Integer> thresholds() {
+    return candidates.stream().map(SpareKey::threshold).distinct().sorted().toList();
+  }
+
+  /**
+   * Returns whether KMS decrypts what a spare key has kept of the real cluster. The snapshot's own
+   * messages can't show that: KMS answers "access denied" for the ciphertext of a stranger's key.
+   */
+  public boolean kmsWorks(SealKeyUnwrapper kms) throws IOException {
+    Set<String> tried = new HashSet<>();
+    for (SpareKey spare : candidates) {
+      try {
+        if (tried.add(spare.kmsKeyArn() + " " + spare.kmsCiphertext())) {
+          byte[] ciphertext = Base64.getDecoder().decode(spare.kmsCiphertext());
+          Arrays.fill(kms.unwrap(spare.kmsKeyArn(), ciphertext), (byte) 0);
+          return true;
+        }
+      } catch (UnavailableKeyException | DamagedArchiveException notThisOne) {
+        // A changed spare key won't decrypt either.
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Tries each spare key. The caller closes the result.
+   *
+   * @param shares the recovery keys
+   * @throws WrongKeyException if they open no spare key that fits the snapshot
+   */
+  public OpenSnapshot unseal(List<byte[]> shares) throws IOException {
+    byte[] recoveryKey = ShamirShares.combine(shares);
+    boolean openedAny = false;
+    try {
+      for (SpareKey spare : candidates) {
+        Optional<byte[]> rootKey = SpareKeyCipher.decrypt(spare, recoveryKey);
+        try {
+          if (rootKey.isPresent()) {
+            openedAny = true;
+            return snapshot.unsealWithRootKey(rootKey.get());
+          }
+        } catch (DamagedArchiveException otherRootKey) {
+          if (hasRootKeyOfSnapshot(spare)) {
+            throw otherRootKey;
+          }
+        } finally {
+          rootKey.ifPresent(key -> Arrays.fill(key, (byte) 0));
+        }
+      }
+    } finally {
+      Arrays.fill(recoveryKey, (byte) 0);
+    }
+    throw new WrongKeyException(advice(openedAny).formatted(times()));
+  }
+
+  private String advice(boolean openedAny) {
+    if (!openedAny) {
+      return "These recovery keys open no spare key. Check for typing errors, and use the keys that were valid when one was created: %s. If they are right, the spare key was changed.";
+    }
+    return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
+        ? "These recovery keys open only spare keys for other snapshots. Enter those that were valid at %s."
+        : "These recovery keys are right, but their spare key has another root key than the snapshot. If KMS still works, run 'vault-snapshot spare-key'. Otherwise use a snapshot from the time of a spare key: %s.";
+  }
+
+  private boolean hasRootKeyOfSnapshot(SpareKey spare) {
+    return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealEntries.ROOT_KEY));
+  }
+
+  /** Returns whether one was made with the recovery keys of the snapshot's time. */
+  public boolean hasRecoveryKeysOfSnapshot() {
+    String stored = snapshot.sha256(SealEntries.RECOVERY_KEY);
+    return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));
+  }
+
+  /** Returns when those with the snapshot's root key were created, or else all of them. */
+  public String times() {
+    List<SpareKey> fitting = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
+    return Problems.firstOf(
+        (fitting.isEmpty() ? candidates : fitting).stream().map(SpareKey::createdAt).toList(),
+        ", ");
+  }
+}

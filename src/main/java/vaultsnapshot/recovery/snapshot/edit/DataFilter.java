@@ -1,0 +1,241 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.products.MountEntry;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * Decides which data of a snapshot another cluster gets: everything that it can hold and that is
+ * safe for its purpose. The report names all the rest.
+ */
+record DataFilter(
+    OpenSnapshot snapshot,
+    Purpose purpose,
+    Plugin.Catalog plugins,
+    ChangedEntries changes,
+    RewriteReport report,
+    Dependents dependents) {
+  private static final Pattern MOUNT_FOLDER =
+      Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
+
+  private static final String LEASES = "expire/id/";
+  private static final String CONNECTING = "Could contact other systems";
+
+  private record KeptMount(String namespace, Mount mount) {}
+
+  void applyFor(OpenSnapshot target) throws IOException {
+    ServerVersion server = ServerVersion.of(target);
+    boolean sameProduct = server.openBao() == ServerVersion.of(snapshot).openBao();
+    Optional<ProductConversion> conversion =
+        sameProduct
+            ? Optional.empty()
+            : Optional.of(new ProductConversion(server, changes, report));
+    if (purpose == Purpose.ISOLATED) {
+      changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
+      changes.remove("core/plugin-runtime-catalog/");
+      if (!snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
+        report.addLeftOut(CONNECTING, "sys/plugins/");
+      }
+    } else if (conversion.isPresent()) {
+      conversion.get().convertCatalog(snapshot);
+    }
+    Map<String, KeptMount> kept = filterNamespaces(server);
+    kept.putAll(filterMounts("", "", new MountTables(target, "").haveVaultsForm(), sameProduct));
+    for (KeptMount each : kept.values()) {
+      conversion.ifPresent(
+          products -> products.convert(each.mount(), each.namespace() + each.mount().path()));
+    }
+    filterEntries(kept, conversion);
+  }
+
+  private Map<String, KeptMount> filterNamespaces(ServerVersion server) throws IOException {
+    Map<String, KeptMount> kept = new HashMap<>();
+    Set<String> keptFolders = new HashSet<>();
+    for (Map.Entry<String, String> namespace : Namespace.folders(snapshot).entrySet()) {
+      String path = namespace.getKey();
+      if (!server.openBao()) {
+        report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
+        dependents.addLeftOut(path);
+      } else if (!Namespace.hasOwnKeys(snapshot, namespace.getValue())) {
+        keptFolders.add(namespace.getValue());
+        kept.putAll(filterMounts(path, namespace.getValue(), false, true));
+      } else if (purpose == Purpose.MOVE) {
+        report.addTask("Unseal these namespaces with their own keys", path);
+      } else {
+        // Their leases and static roles can't be found without these keys.
+        report.addLeftOut("Namespaces with their own unseal keys", path);
+        dependents.addLeftOut(path);
+      }
+    }
+    if (server.openBao() && purpose == Purpose.MOVE) {
+      return kept;
+    }
+    // The keys of the entries also show namespaces whose parent can't be decrypted.
+    for (String key : snapshot.entries().keySet()) {
+      String folder = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
+      if (key.contains(Namespace.LIST) && !keptFolders.contains(folder)) {
+        changes.remove(key);
+        changes.remove(folder);
+      }
+    }
+    return kept;
+  }
+
+  /** Returns the mounts that the target gets, by the folders of their entries. */
+  private Map<String, KeptMount> filterMounts(
+      String namespace, String folder, boolean vaultsForm, boolean sameProduct) throws IOException {
+    Map<String, KeptMount> kept = new HashMap<>();
+    MountTables tables = new MountTables(snapshot, folder);
+    List<Mount> mounts = tables.mounts();
+    for (Mount mount : mounts) {
+      String name = "%s%s (%s)".formatted(namespace, mount.path(), mount.type());
+      if ((sameProduct && !mount.hasUserData()) || canRun(mount)) {
+        kept.put(folder + mount.folder(), new KeptMount(namespace, mount));
+        if (purpose == Purpose.COPY
+            && !mount.isLogin()
+            && mount.hasUserData()
+            && !mount.isSelfContained()) {
+          report.addTask(
+              "Until you change their connections, requests to these engines change the original's systems",
+              namespace + mount.path());
+        }
+        if (mount.hasUserData() && !mount.isBuiltIn()) {
+          checkPlugin(Plugin.of(mount), namespace + mount.path());
+        }
+        continue;
+      }
+      changes.remove(folder + mount.folder());
+      dependents.addLeftOut(namespace + mount.path());
+      changes.remove(folder + "sys/" + LEASES + mount.path());
+      if (mount.hasUserData()) {
+        report.addLeftOut(
+            purpose == Purpose.ISOLATED ? CONNECTING : "This cluster has no plugin for", name);
+      }
+    }
+    mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));
+    new MountTableWriter(tables, changes).write(mounts, vaultsForm);
+    return kept;
+  }
+
+  private boolean canRun(Mount mount) {
+    if (purpose == Purpose.ISOLATED) {
+      return mount.isSelfContained();
+    }
+    // A new cluster learns of external plugins from the snapshot.
+    String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
+    return mount.isBuiltIn()
+        || !plugins.versions(mount.plugin()).isEmpty()
+        || snapshot.entries().containsKey(registration)
+        || !snapshot.keys(registration + "/").isEmpty();
+  }
+
+  /** Returns the plugin in the version that the target will start. */
+  private Plugin pinned(Plugin plugin) throws IOException {
+    String pin = Plugin.PINS + plugin.name();
+    return snapshot
+        .json(pin)
+        .filter(_ -> !changes.isRemoved(pin))
+        .flatMap(entry -> Json.text(entry, "version"))
+        .map(version -> new Plugin(plugin.name(), version))
+        .orElse(plugin);
+  }
+
+  private void checkPlugin(Plugin mounted, String path) throws IOException {
+    Plugin plugin = pinned(mounted);
+    Optional<String> file =
+        snapshot.json(plugin.registration()).flatMap(entry -> Json.line(entry, "command"));
+    if (file.isPresent() && plugins.has(plugin)) {
+      report.addNeed(
+          "Each node needs the plugin %s, which this cluster has registered, for"
+              .formatted(plugin.title()),
+          path);
+    } else if (file.isPresent()) {
+      report.addTask(
+          "Install the plugin %s on each node, as the file %s, for"
+              .formatted(plugin.title(), file.get()),
+          path);
+    } else if (!plugins.has(plugin)) {
+      report.addTask(
+          "Install the plugin %s on each node, and register it, for".formatted(plugin.title()),
+          path);
+    }
+  }
+
+  private void filterEntries(Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
+      throws IOException {
+    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      while (reader.next("")) {
+        String key = reader.key();
+        dependents.filterRateLimit(reader);
+        if (purpose == Purpose.MOVE) {
+          dependents.nameLease(key);
+        }
+        Matcher folder = MOUNT_FOLDER.matcher(key);
+        KeptMount owner = folder.lookingAt() ? kept.get(folder.group()) : null;
+        if (owner == null) {
+          conversion.ifPresent(products -> products.convertOther(key));
+          continue;
+        }
+        MountEntry entry =
+            new MountEntry(
+                owner.mount(),
+                owner.namespace() + owner.mount().path(),
+                folder.group(),
+                key.substring(folder.end()),
+                () -> snapshot.keyring().decrypt(key, reader.value()));
+        if (entry.is("database", "config/")) {
+          JsonObject connection = entry.json();
+          checkPlugin(
+              new Plugin(
+                  "database/" + Json.text(connection, "plugin_name").orElse(""),
+                  Json.text(connection, "plugin_version").orElse("")),
+              entry.pathIn("config/"));
+        }
+        if (purpose != Purpose.MOVE) {
+          filterForCopy(owner.namespace(), entry);
+        }
+        if (conversion.isPresent()) {
+          conversion.get().convert(entry);
+        }
+      }
+    }
+  }
+
+  /**
+   * Otherwise, a copy would delete the original's database and cloud users, or change passwords.
+   */
+  private void filterForCopy(String namespace, MountEntry entry) {
+    if (entry.is("system", LEASES)) {
+      changes.remove(entry.folder() + "expire/");
+      // The rest of the path has a folder for each user or role.
+      String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
+      report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
+    } else if (entry.mount().isOwnWork(entry.name())) {
+      changes.remove(entry.key());
+      if (entry.name().startsWith("static-role")) {
+        report.addLeftOut(
+            "Static roles, which would change the original's passwords",
+            entry.mountPath() + "static-roles/");
+      }
+    } else if (purpose == Purpose.ISOLATED && entry.is("system", "login-mfa/")) {
+      changes.remove(entry.key());
+      report.addLeftOut(CONNECTING, namespace + "identity/mfa/");
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** Finds the rate limits and leases of the engines and namespaces that a cluster doesn't get. */
+final class Dependents {
+  private static final String RATE_LIMITS = "sys/quotas/rate-limit/";
+  private static final String LEASES = "sys/expire/id/";
+
+  private final OpenSnapshot snapshot;
+  private final ChangedEntries changes;
+  private final RewriteReport report;
+  private final Set<String> leftOut = new HashSet<>();
+
+  /** The paths of the namespaces by their folders. */
+  private final Map<String, String> namespaces;
+
+  Dependents(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+      throws IOException {
+    this.snapshot = snapshot;
+    this.changes = changes;
+    this.report = report;
+    namespaces =
+        Namespace.folders(snapshot).entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
+  }
+
+  /** Notes the path of a namespace or mount, such as {@code team/auth/ldap/}. */
+  void addLeftOut(String path) {
+    leftOut.add(path);
+  }
+
+  /** A server keeps a rate limit of a missing path, but refuses each change of it. */
+  void filterRateLimit(EntryReader entry) throws IOException {
+    String key = entry.key();
+    if (key.startsWith(RATE_LIMITS)) {
+      JsonObject limit = snapshot.json(key, entry.value());
+      String path =
+          Json.text(limit, "namespace_path").orElse("") + Json.text(limit, "mount_path").orElse("");
+      if (isLeftOut(path)) {
+        changes.remove(key);
+        report.addLeftOut("Rate limit quotas of mounts and namespaces that aren't restored", key);
+      }
+    }
+  }
+
+  /** After a move, no cluster has these leases. Only tokens end together with theirs. */
+  void nameLease(String key) {
+    int start = key.indexOf(LEASES);
+    if (start < 0 || key.startsWith("auth/", start + LEASES.length())) {
+      return;
+    }
+    String namespace = start == 0 ? "" : namespaces.get(key.substring(0, start));
+    String issuer = namespace + key.substring(start + LEASES.length(), key.lastIndexOf('/') + 1);
+    if (namespace != null && isLeftOut(issuer)) {
+      report.addTask(
+          "No cluster will revoke these leases, so delete their database or cloud users yourself",
+          issuer);
+    }
+  }
+
+  private boolean isLeftOut(String path) {
+    return leftOut.stream().anyMatch(path::startsWith);
+  }
+}

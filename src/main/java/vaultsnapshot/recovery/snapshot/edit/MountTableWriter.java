@@ -1,0 +1,68 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.GZIPOutputStream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.MountTables;
+
+/** Changes the lists of a namespace's secrets engines and login methods. */
+record MountTableWriter(MountTables tables, ChangedEntries changes) {
+  /**
+   * Writes the entries that change if the namespace has exactly these mounts. Each mount stays in
+   * its entry if the target can read it there.
+   *
+   * @param forVault whether the target only reads Vault's form
+   */
+  void write(List<Mount> mounts, boolean forVault) throws IOException {
+    for (String table : MountTables.TABLES) {
+      write(table, mounts.stream().filter(each -> each.table().equals(table)).toList(), forVault);
+    }
+  }
+
+  private void write(String table, List<Mount> wanted, boolean forVault) throws IOException {
+    String tableKey = tables.folder() + table;
+    Map<String, List<Mount>> entries = tables.entries(table);
+    // First the entry with the whole table, which is Vault's form.
+    List<Mount> before = entries.getOrDefault(tableKey, List.of());
+    List<Mount> inTable =
+        forVault ? wanted : before.stream().filter(Set.copyOf(wanted)::contains).toList();
+    boolean converted = forVault && !tables.haveVaultsForm();
+    if (converted || !inTable.equals(before)) {
+      changes.put(tableKey, wholeTable(table, inTable, converted));
+    }
+    // All other mounts need an entry each. Those that have one keep it.
+    Set<Mount> single = new HashSet<>(wanted);
+    inTable.forEach(single::remove);
+    entries.remove(tableKey);
+    entries.forEach((key, listed) -> {
+      if (!single.removeAll(listed)) {
+        changes.remove(key);
+      }
+    });
+    single.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.description()));
+  }
+
+  private static byte[] wholeTable(String table, List<Mount> mounts, boolean fromOpenBao)
+      throws IOException {
+    List<JsonObject> all = mounts.stream().map(mount -> mount.description().deepCopy()).toList();
+    if (fromOpenBao) {
+      all.forEach(mount -> mount.addProperty("namespace_id", "root"));
+    }
+    JsonObject json = Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", all);
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    compressed.write('G');
+    try (OutputStream gzip = new GZIPOutputStream(compressed)) {
+      gzip.write(json.toString().getBytes(StandardCharsets.UTF_8));
+    }
+    return compressed.toByteArray();
+  }
+}

@@ -1,0 +1,66 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+
+/**
+ * The plugin of an engine, login method or database connection.
+ *
+ * @param name its place in the catalog, such as {@code auth/ldap}
+ * @param version empty for a plugin that is built in, or was registered without one
+ */
+public record Plugin(String name, String version) {
+  /** Where Vault stores the versions that overrule those of the mounts. */
+  static final String PINS = SnapshotRewriter.PLUGIN_CATALOG + "pinned/";
+
+  private static final Pattern REGISTRATION =
+      Pattern.compile(SnapshotRewriter.PLUGIN_CATALOG + "(.+?)(?:/(v\\d[^/]*))?");
+
+  public Plugin {
+    // Such a version belongs to the server, and changes with it.
+    version = version.contains("builtin") ? "" : version;
+  }
+
+  public static Plugin of(Mount mount) {
+    return new Plugin(mount.plugin(), Json.text(mount.description(), "plugin_version").orElse(""));
+  }
+
+  /** Returns the plugins that a snapshot registers. Their names and versions aren't encrypted. */
+  public static List<Plugin> registeredIn(SnapshotOrigin snapshot) {
+    return snapshot.coreKeys().stream()
+        .filter(key -> !key.startsWith(PINS))
+        .sorted()
+        .map(REGISTRATION::matcher)
+        .filter(Matcher::matches)
+        .map(key -> new Plugin(key.group(1), Objects.requireNonNullElse(key.group(2), "")))
+        .toList();
+  }
+
+  /** Returns the key of the entry that registers it. */
+  String registration() {
+    return SnapshotRewriter.PLUGIN_CATALOG + name + (version.isEmpty() ? "" : "/" + version);
+  }
+
+  /** Returns its name and version for people. */
+  public String title() {
+    return Printable.line((name.replaceFirst(".*?/", "") + " " + version).strip());
+  }
+
+  /** The plugins of a cluster. */
+  @FunctionalInterface
+  public interface Catalog {
+    /** Returns the versions in which the cluster has the plugin with this name. */
+    Set<String> versions(String name);
+
+    default boolean has(Plugin plugin) {
+      return versions(plugin.name()).contains(plugin.version());
+    }
+  }
+}

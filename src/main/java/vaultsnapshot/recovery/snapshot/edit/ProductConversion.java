@@ -1,0 +1,248 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.products.MountEntry;
+import vaultsnapshot.recovery.products.PolicyText;
+import vaultsnapshot.recovery.products.ProductOptions;
+import vaultsnapshot.recovery.products.TransitBackups;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/** Converts the data that Vault and OpenBao store differently, and names what only one can hold. */
+final class ProductConversion {
+  /** Each product writes its own. */
+  private static final List<String> OF_ONE_PRODUCT =
+      List.of("core/root-key", "core/master", "core/versions/");
+
+  private static final String LOCKED_USERS = "core/login/";
+  private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
+
+  /** The kinds of plugins that both products have, with the numbers that both can read. */
+  private static final Map<String, Integer> PLUGIN_KINDS =
+      Map.of("auth", 1, "database", 2, "secret", 3);
+
+  /** No password changes at an unexpected time before the user has chosen a period. */
+  private static final Duration LONG_PERIOD = Duration.ofDays(365);
+
+  private final ServerVersion target;
+  private final ChangedEntries changes;
+  private final RewriteReport report;
+
+  /** The CAs of the SSH engine that is being read. */
+  private final List<SshIssuer> sshIssuers = new ArrayList<>();
+
+  /** The names by which the roles of that engine can refer to its default CA. */
+  private List<String> defaultSshIssuer = List.of();
+
+  record SshIssuer(
+      String id,
+      Optional<String> name,
+      @SerializedName("public_key") String publicKey,
+      @SerializedName("private_key") String privateKey) {
+    /** Leaves out the key. */
+    @Override
+    public String toString() {
+      return id;
+    }
+  }
+
+  ProductConversion(ServerVersion target, ChangedEntries changes, RewriteReport report) {
+    this.target = target;
+    this.changes = changes;
+    this.report = report;
+    OF_ONE_PRODUCT.forEach(changes::remove);
+  }
+
+  /** Takes the entries in the order of their keys. */
+  void convert(MountEntry entry) throws IOException {
+    nameOptions(entry);
+    if (entry.is("transit", "policy/")) {
+      convertTransitKey(entry);
+    } else if (entry.is("system", "policy/")) {
+      convertPolicy(entry);
+    } else if (entry.is("ssh", "") && !target.openBao()) {
+      convertSsh(entry);
+    } else if (entry.is("pki", "cel/")
+        || entry.is("jwt", "cel/")
+        || entry.is("oidc", "cel/")
+        || entry.is("system", "workflows/")
+        || entry.is("system", "external-keys/")) {
+      leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
+    } else if (entry.is("database", "static-role/") && !changes.isRemoved(entry.key())) {
+      replaceSchedule(entry);
+    }
+  }
+
+  /**
+   * Vault stores the kind of a plugin as a word. OpenBao never becomes active if its catalog has an
+   * entry that it can't read.
+   */
+  void convertCatalog(OpenSnapshot snapshot) throws IOException {
+    for (String key : snapshot.keys(SnapshotRewriter.PLUGIN_CATALOG)) {
+      String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG.length());
+      Integer kind = PLUGIN_KINDS.get(name.replaceFirst("/.*", ""));
+      if (key.startsWith(Plugin.PINS)) {
+        changes.remove(key);
+        report.addLeftOut(
+            target + " can't pin a plugin, so each mount runs the version in its own settings",
+            key.replace(Plugin.PINS, "sys/plugins/pins/"));
+      } else if (kind == null) {
+        leaveOut(key, "sys/plugins/catalog/" + name);
+      } else if (!changes.isRemoved(key)) {
+        JsonObject registration = snapshot.json(key).orElseThrow();
+        registration.addProperty("type", kind);
+        changes.put(key, registration);
+      }
+    }
+  }
+
+  /** Takes a mount that the target gets. */
+  void convert(Mount mount, String path) {
+    nameOptions(ProductOptions.MOUNT, Json.objectOrEmpty(mount.description(), "config"), path);
+  }
+
+  private void nameOptions(MountEntry entry) throws IOException {
+    boolean isKv2 = entry.mount().kind().equals(Mount.KV_V2);
+    if (isKv2 && !target.openBao() && entry.name().matches("[^/]+/(config|metadata/.+)")) {
+      boolean required =
+          ProtobufMessage.read(
+              entry.key(), entry.content().read(), KvMetadata::requiresMetadataCas);
+      nameOptions(ProductOptions.KV, Json.of("metadata_cas_required", required), entry.mountPath());
+    }
+    Optional<ProductOptions.Place> place = ProductOptions.placeOf(target.openBao(), entry);
+    if (place.isPresent()) {
+      JsonObject stored = entry.json();
+      String name = entry.name().substring(place.get().key().length());
+      // People know a CA by its name, and it is stored under its ID.
+      String shown =
+          entry.is("pki", "config/issuer/")
+              ? Json.text(stored, "name").filter(text -> !text.isEmpty()).orElse(name)
+              : name;
+      nameOptions(place.get(), stored, entry.mountPath() + place.get().path() + shown);
+    }
+  }
+
+  private void nameOptions(ProductOptions.Place place, JsonObject stored, String path) {
+    for (ProductOptions.Option option : ProductOptions.lostIn(target.openBao(), place, stored)) {
+      if (option.widensAccess()) {
+        report.addWider(
+            "%s lacks %s, so these allow more than before".formatted(target, option.name()), path);
+      } else {
+        report.addLeftOut(
+            "%s lacks %s, so these may not work as before".formatted(target, option.name()), path);
+      }
+    }
+  }
+
+  /**
+   * OpenBao has no schedules, and changes the password of a role without a period many times a
+   * second. Vault crashes if such a role comes back.
+   */
+  private void replaceSchedule(MountEntry entry) throws IOException {
+    JsonObject role = entry.json();
+    JsonObject account = Json.objectOrEmpty(role, "static_account");
+    if (Json.wholeNumber(account, "rotation_period").orElse(0L) == 0) {
+      account.keySet().removeAll(List.of("rotation_schedule", "rotation_window", "schedule"));
+      account.addProperty("rotation_period", LONG_PERIOD.toNanos());
+      changes.put(entry.key(), role);
+      report.addTask(
+          "OpenBao has no rotation_schedule, so these roles get a rotation_period of one year. Set your own",
+          entry.pathIn("static-roles/"));
+    }
+  }
+
+  /** Takes an entry that belongs to no mount. */
+  void convertOther(String key) {
+    if (key.startsWith(LOCKED_USERS)) {
+      changes.remove(LOCKED_USERS);
+      report.addWider(
+          "User lockouts are left out, so locked users can log in again", "sys/locked-users");
+    }
+  }
+
+  private void convertTransitKey(MountEntry entry) throws IOException {
+    JsonObject key = entry.json();
+    JsonObject before = key.deepCopy();
+    if (!TransitBackups.convert(key, target.openBao())) {
+      leaveOut(entry.key(), entry.pathIn("keys/"));
+      changes.remove(entry.folder() + entry.name().replaceFirst("policy/", "archive/"));
+      return;
+    }
+    if (!key.equals(before)) {
+      changes.put(entry.key(), key);
+    }
+  }
+
+  private void convertPolicy(MountEntry entry) throws IOException {
+    JsonObject policy = entry.json();
+    for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
+      report.addTask(
+          "Write these policies again without '%s', or %s refuses their tokens. To read them, use 'open' with the old product"
+              .formatted(word, target),
+          entry.pathIn("policies/acl/"));
+    }
+    // Vault always fills a template with a value that has a slash. OpenBao needs a setting for it.
+    if (target.openBao() && Json.flag(policy, "Templated").orElse(false)) {
+      policy.addProperty(ALLOWS_SLASHES, true);
+      changes.put(entry.key(), policy);
+    }
+  }
+
+  /**
+   * OpenBao has several CAs in an engine, and Vault has one. OpenBao converts Vault's by itself.
+   */
+  private void convertSsh(MountEntry entry) throws IOException {
+    if (entry.name().startsWith("config/issuer/")) {
+      sshIssuers.add(StoredJson.read(entry.key(), entry.json(), SshIssuer.class));
+      changes.remove(entry.key());
+    } else if (entry.name().matches("config/(issuers|migrationLog)")
+        && !changes.isRemoved(entry.key())) {
+      // Both follow the CAs. The first is missing if no CA ever was the default.
+      keepDefaultSshIssuer(entry);
+    } else if (entry.name().startsWith("roles/")) {
+      // In Vault, the role would sign with the wrong CA.
+      String issuer = Json.text(entry.json(), "issuer_ref").orElse("");
+      if (!issuer.isEmpty() && !issuer.equals("default") && !defaultSshIssuer.contains(issuer)) {
+        leaveOut(entry.key(), entry.pathIn("roles/"));
+      }
+    }
+  }
+
+  private void keepDefaultSshIssuer(MountEntry settings) throws IOException {
+    String folder = settings.folder() + "config/";
+    Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
+        .forEach(name -> changes.remove(folder + name));
+    defaultSshIssuer = List.of();
+    String defaultId = Json.text(settings.json(), "default").orElse("");
+    for (SshIssuer issuer : sshIssuers) {
+      String id = issuer.id();
+      String name = issuer.name().filter(text -> !text.isEmpty()).orElse(id);
+      if (!id.equals(defaultId)) {
+        leaveOut(folder + "issuer/" + id, settings.mountPath() + "issuer/" + name);
+        continue;
+      }
+      defaultSshIssuer = List.of(id, name);
+      changes.put(folder + "ca_public_key", Json.of("key", issuer.publicKey()));
+      changes.put(folder + "ca_private_key", Json.of("key", issuer.privateKey()));
+    }
+    sshIssuers.clear();
+  }
+
+  private void leaveOut(String key, String path) {
+    changes.remove(key);
+    report.addLeftOut(target + " can't hold", path);
+  }
+}

@@ -1,0 +1,33 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * A record that gets other content. Nothing means that there is no such record.
+ *
+ * @param item the path of the item that it belongs to
+ * @param engineId the UUID of the item's engine
+ * @param before its decrypted content when the plan was made
+ */
+public record RecordChange(
+    String item, String engineId, String key, Optional<byte[]> before, Optional<byte[]> after) {
+  /** Returns whether replacing this content loses nothing that the plan didn't know. */
+  boolean appliesTo(Optional<byte[]> content) {
+    return isSame(content, before) || isAppliedIn(content);
+  }
+
+  boolean isAppliedIn(Optional<byte[]> content) {
+    return isSame(content, after);
+  }
+
+  private static boolean isSame(Optional<byte[]> one, Optional<byte[]> other) {
+    return Arrays.equals(one.orElse(null), other.orElse(null));
+  }
+
+  /** Leaves out the cluster's data. Keys can contain the hashes of secrets. */
+  @Override
+  public String toString() {
+    return item;
+  }
+}

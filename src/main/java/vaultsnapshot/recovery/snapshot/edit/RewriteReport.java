@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import vaultsnapshot.core.text.Printable;
+
+/** Names everything that won't work in the target as it did in the snapshot's cluster. */
+public final class RewriteReport {
+  private final Map<String, Set<String>> wider = new TreeMap<>();
+  private final Map<String, Set<String>> needs = new TreeMap<>();
+  private final Map<String, Set<String>> leftOut = new TreeMap<>();
+  private final Map<String, Set<String>> tasks = new TreeMap<>();
+
+  /** Names data that allows more in the target than it did. */
+  void addWider(String reason, String path) {
+    wider.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
+  }
+
+  /** Names data that needs something outside the snapshot, such as a file on each node. */
+  void addNeed(String need, String path) {
+    needs.computeIfAbsent(need, _ -> new TreeSet<>()).add(path);
+  }
+
+  /** Names data that the target doesn't get. */
+  void addLeftOut(String reason, String path) {
+    leftOut.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
+  }
+
+  /** Names data that the target gets, but that works only after the user has done something. */
+  void addTask(String task, String path) {
+    tasks.computeIfAbsent(task, _ -> new TreeSet<>()).add(path);
+  }
+
+  public List<String> wider() {
+    return lines(wider);
+  }
+
+  public List<String> needs() {
+    return lines(needs);
+  }
+
+  /** Returns a line for each reason, with all its paths. */
+  public List<String> leftOut() {
+    return lines(leftOut);
+  }
+
+  /** Returns a line for each task, with all its paths. */
+  public List<String> tasks() {
+    return lines(tasks);
+  }
+
+  private static List<String> lines(Map<String, Set<String>> paths) {
+    return paths.entrySet().stream()
+        .map(group -> Printable.line(group.getKey() + ": " + String.join(", ", group.getValue())))
+        .toList();
+  }
+}

@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.nio.charset.StandardCharsets;
+import vaultsnapshot.core.archive.ArchiveWriter;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+
+/**
+ * An archive with other entries than the snapshot that it is made from. It needs no disk space,
+ * because the entries are computed each time it is read.
+ */
+public final class RewrittenArchive {
+  private final OpenSnapshot original;
+  private final OpenSnapshot target;
+  private final Entries entries;
+
+  /** The size of all entries, or 0 before they were first written. */
+  private long stateBytes;
+
+  /**
+   * @param original the snapshot whose {@code meta.json} the archive gets
+   * @param target a snapshot of the cluster that will accept the archive as its own
+   */
+  RewrittenArchive(OpenSnapshot original, OpenSnapshot target, Entries entries) {
+    this.original = original;
+    this.target = target;
+    this.entries = entries;
+  }
+
+  /** Writes all entries, sorted by the bytes of their keys. It writes the same each time. */
+  @FunctionalInterface
+  interface Entries {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Returns the size of the archive. */
+  public long sizeBytes() throws IOException {
+    CountingOutputStream out = new CountingOutputStream();
+    writeTo(out);
+    return out.count;
+  }
+
+  /**
+   * Opens the archive. Another thread writes it while you read. If that fails, the stream ends
+   * early.
+   */
+  public InputStream open() throws IOException {
+    PipedInputStream archive = new PipedInputStream(1 << 16);
+    PipedOutputStream out = new PipedOutputStream(archive);
+    Thread.ofPlatform()
+        .daemon()
+        .name("snapshot-rewriter")
+        .start(() -> {
+          try (out) {
+            writeTo(out);
+          } catch (IOException closed) {
+            // The reader notices the missing bytes.
+          }
+        });
+    return archive;
+  }
+
+  /** Writes the archive. Its size is the same each time. */
+  public void writeTo(OutputStream out) throws IOException {
+    if (stateBytes == 0) {
+      CountingOutputStream state = new CountingOutputStream();
+      entries.writeTo(state);
+      stateBytes = state.count;
+    }
+    String meta;
+    try (EntryReader reader = new EntryReader(original.archive().open())) {
+      JsonObject json = Json.object(reader.archive().metaJson()).orElseThrow();
+      json.addProperty("Size", stateBytes);
+      meta = json.toString();
+    }
+    ArchiveWriter.write(out, meta, stateBytes, entries::writeTo, target::seal);
+  }
+
+  static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {
+    ByteArrayOutputStream entry = new ByteArrayOutputStream();
+    ProtobufMessage.writeBytes(entry, 1, key.getBytes(StandardCharsets.UTF_8));
+    ProtobufMessage.writeBytes(entry, 2, value);
+    writeEntry(out, entry.toByteArray());
+  }
+
+  /** Writes an entry as {@link EntryReader#entry} returns it. */
+  static void writeEntry(OutputStream out, byte[] entry) throws IOException {
+    ByteArrayOutputStream length = new ByteArrayOutputStream();
+    ProtobufMessage.writeNumber(length, entry.length);
+    length.writeTo(out);
+    out.write(entry);
+  }
+
+  private static final class CountingOutputStream extends OutputStream {
+    private long count;
+
+    @Override
+    public void write(int single) {
+      count++;
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      count += length;
+    }
+  }
+}

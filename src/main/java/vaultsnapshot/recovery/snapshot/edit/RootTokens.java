@@ -1,0 +1,93 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * Adds the root tokens of a cluster to the data of another one. Each cluster stores its tokens
+ * under names that depend on its salt, so their entries get new keys.
+ */
+final class RootTokens {
+  static final String SALT = "sys/token/salt";
+
+  /** Leases, tokens, accessors and parents. Their keys end with the name of a token or accessor. */
+  private static final List<String> FOLDERS = List.of("sys/expire/id/auth/token/", "sys/token/");
+
+  private static final Pattern STORED_NAME = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");
+
+  private RootTokens() {}
+
+  static void copy(OpenSnapshot from, OpenSnapshot to, ChangedEntries changes) throws IOException {
+    Map<String, String> newNames = newNames(from, to.content(SALT).orElseThrow());
+    try (EntryReader reader = new EntryReader(from.archive().open())) {
+      for (String folder : FOLDERS) {
+        while (reader.next(folder)) {
+          String key = reader.key();
+          if (newNames.containsKey(key.substring(key.lastIndexOf('/') + 1))) {
+            // A lease repeats its key in its content.
+            String content =
+                new String(from.keyring().decrypt(key, reader.value()), StandardCharsets.UTF_8);
+            changes.put(rename(key, newNames), utf8(rename(content, newNames)));
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns the new names of all root tokens and their accessors, by their present names. */
+  private static Map<String, String> newNames(OpenSnapshot cluster, byte[] newSalt)
+      throws IOException {
+    byte[] salt = cluster.content(SALT).orElseThrow();
+    Map<String, String> names = new HashMap<>();
+    try (EntryReader reader = new EntryReader(cluster.archive().open())) {
+      while (reader.next("sys/token/id/")) {
+        JsonObject token = cluster.json(reader.key(), reader.value());
+        if (String.valueOf(token.get("policies")).equals("[\"root\"]")) {
+          for (String field : List.of("id", "accessor")) {
+            String value =
+                Json.text(token, field).orElseThrow(() -> StoredJson.unknownForm("A root token"));
+            names.put(storedName(salt, value), storedName(newSalt, value));
+          }
+        }
+      }
+    }
+    return names;
+  }
+
+  private static String rename(String text, Map<String, String> newNames) {
+    return STORED_NAME
+        .matcher(text)
+        .replaceAll(name -> newNames.getOrDefault(name.group(), name.group()));
+  }
+
+  /** Accessors have no dot, and neither have old tokens and those with a chosen ID. */
+  private static String storedName(byte[] salt, String value) {
+    if (value.contains(".")) {
+      return "h" + HexFormat.of().formatHex(Sha256.hmac(salt, utf8(value)));
+    }
+    try {
+      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
+      sha1.update(salt);
+      return HexFormat.of().formatHex(sha1.digest(utf8(value)));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has SHA-1", impossible);
+    }
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,152 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+
+/** What one record contains of one item. Its fields contain secrets. */
+public final class ItemPart {
+  /** The only field of content that may not be shown. Its value is a hash. */
+  public static final String DATA = "data";
+
+  private final RecordName source;
+  private final RecordType type;
+  private final String id;
+  private final String path;
+  private final JsonObject fields;
+
+  // These are set only while the record is read.
+  boolean isSoftDeleted;
+  boolean isAutomatic;
+  Optional<Instant> changedAt = Optional.empty();
+  Optional<String> describedEngine = Optional.empty();
+
+  ItemPart(RecordName source, RecordType type, String id, String path, JsonObject content) {
+    this.source = source;
+    this.type = type;
+    this.id = id;
+    this.path = path;
+    this.fields = new JsonObject();
+    content
+        .asMap()
+        .forEach((name, value) -> {
+          if (value instanceof JsonObject inner && type.looksInto(name)) {
+            inner.asMap().forEach((field, each) -> fields.add(name + "." + field, each));
+          } else {
+            fields.add(name, value);
+          }
+        });
+  }
+
+  public RecordName source() {
+    return source;
+  }
+
+  public RecordType type() {
+    return type;
+  }
+
+  /**
+   * Returns what identifies the item in all its records and snapshots, also after its engine was
+   * moved. In an engine that was enabled again, items have other IDs.
+   */
+  public String id() {
+    return id;
+  }
+
+  /** Returns what people type after {@code vault read}, or for KV after {@code vault kv get}. */
+  public String path() {
+    return path;
+  }
+
+  /** Returns the fields with the names that the table uses. */
+  public JsonObject fields() {
+    return fields;
+  }
+
+  /** Returns whether the item exists as long as this record does. */
+  public boolean isMain() {
+    return type.form() != Form.COMPANION && type.form() != Form.ROLE_ID;
+  }
+
+  /** Returns whether it is a KV secret that has no readable newest version. */
+  public boolean isSoftDeleted() {
+    return isSoftDeleted;
+  }
+
+  /** Returns whether a login or the server creates such an item by itself. */
+  public boolean isAutomatic() {
+    return isAutomatic;
+  }
+
+  /** Returns when the newest version of a KV secret was written or deleted. */
+  public Optional<Instant> changedAt() {
+    return changedAt;
+  }
+
+  /** Returns the path of the engine whose settings these are. */
+  public Optional<String> describedEngine() {
+    return describedEngine;
+  }
+
+  /** Returns the keys of the records with the data of a KV v2 secret. */
+  public List<String> versionKeys(String salt) {
+    KvMount mount = new KvMount(source.enginePath(), kvFolder(), true);
+    String name = path.substring(source.enginePath().length());
+    return Json.texts(fields, "stored_versions").stream()
+        .map(version -> KvVersions.key(mount, salt, name, Long.parseLong(version)))
+        .toList();
+  }
+
+  /** Returns the key of the salt for {@link #versionKeys}. */
+  public String saltKey() {
+    return kvFolder() + "salt";
+  }
+
+  private String kvFolder() {
+    return source.folder() + source.name().substring(0, source.name().indexOf('/') + 1);
+  }
+
+  /** Returns the folder of the records with an AppRole's secret IDs. */
+  public Optional<String> secretIdFolder() {
+    String prefix = Json.text(fields, "secret_id_prefix").orElse("");
+    String name = source.name().substring(source.name().indexOf('/') + 1);
+    return Json.text(fields, "hmac_key")
+        .filter(key -> type.form() == Form.APP_ROLE && !key.isEmpty())
+        .map(key ->
+            source.folder() + (prefix.isEmpty() ? "secret_id/" : prefix) + hmac(key, name) + "/");
+  }
+
+  /**
+   * Returns whether this secret ID was still valid at {@code time} unless somebody destroyed it.
+   * Others expire or get used up.
+   */
+  public boolean lastsUntil(Instant time) {
+    return Json.wholeNumber(fields, "secret_id_num_uses").orElse(0L) == 0
+        && (Json.wholeNumber(fields, "secret_id_ttl").orElse(0L) == 0
+            || Json.text(fields, "expiration_time")
+                .map(end -> Instant.parse(end).isAfter(time))
+                .orElse(true));
+  }
+
+  private static String hmac(String key, String text) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"));
+      return HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has HMAC-SHA256", impossible);
+    }
+  }
+}

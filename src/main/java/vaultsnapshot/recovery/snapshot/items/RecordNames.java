@@ -1,0 +1,123 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+
+/** Finds the namespace, the engine and the row of the {@link ItemTable} for a snapshot's keys. */
+public final class RecordNames {
+  private static final Pattern FOLDERS =
+      Pattern.compile("(?<namespace>(namespaces/[^/]+/)?)(?<engine>((logical|auth)/[^/]+/|sys/)?)");
+
+  /** The paths of all namespaces by their folders. */
+  private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
+
+  private final Set<String> readableFolders = new HashSet<>();
+  private final Map<String, Engine> byFolder = new HashMap<>();
+  private final Map<String, Engine> byAccessor = new HashMap<>();
+
+  private record Engine(String path, String type, boolean isBuiltIn) {}
+
+  public RecordNames(OpenSnapshot snapshot) throws IOException {
+    Namespace.folders(snapshot).forEach((path, folder) -> namespaces.put(folder, path));
+    for (String path : snapshot.readableNamespaces()) {
+      Namespace namespace = snapshot.namespace(path);
+      readableFolders.add(namespace.folder());
+      for (Mount mount : namespace.mounts()) {
+        String type = mount.kind().replaceFirst("^ns_", "");
+        Engine engine =
+            new Engine(
+                (path.isEmpty() ? "" : path + "/") + mount.path(),
+                (mount.isLogin() ? "auth/" : "") + type,
+                isBuiltIn(mount));
+        byFolder.put(namespace.folderOf(mount), engine);
+        byAccessor.put(Json.text(mount.description(), "accessor").orElse(""), engine);
+      }
+    }
+  }
+
+  /** Returns whether each namespace has it from the start. */
+  static boolean isBuiltIn(Mount mount) {
+    return !mount.hasUserData() || mount.rootType().equals("token");
+  }
+
+  public RecordName of(String key) {
+    Matcher folders = FOLDERS.matcher(key);
+    if (!folders.lookingAt()) {
+      throw new IllegalStateException("The pattern also matches an empty text");
+    }
+    String home = folders.group("namespace");
+    String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
+    boolean readable = readableFolders.contains(home);
+    // Tokens and leases can be told by their names, also where nothing can be decrypted.
+    Engine engine =
+        folders.group("engine").equals("sys/")
+            ? new Engine(namespace + "sys/", "system", true)
+            : byFolder.get(folders.group());
+    String folder = engine == null ? home : folders.group();
+    String name = key.substring(folder.length());
+    RecordType type = ItemTable.find(engine == null ? ItemTable.NO_ENGINE : engine.type(), name);
+    return new RecordName(
+        readable || type.form() == Form.NOISE ? type : ItemTable.LOCKED,
+        namespace,
+        engine == null ? "sys/raw/" + home : engine.path(),
+        folder,
+        name);
+  }
+
+  /**
+   * Returns whether the record may be put into another snapshot of its cluster. Vault accepts any
+   * record, also an old keyring or salt, and then can't read its newer data.
+   */
+  public boolean canGoBack(RecordName record) {
+    Engine engine = byFolder.get(record.folder());
+    return engine != null
+        && switch (record.type().form()) {
+          case JSON,
+              NAMED_JSON,
+              SETTINGS,
+              OPAQUE,
+              NAMED_OPAQUE,
+              COMPANION,
+              APP_ROLE,
+              ROLE_ID,
+              SECRET_ID,
+              SECRET_ID_ACCESSOR ->
+              true;
+          case UNKNOWN ->
+              !engine.isBuiltIn()
+                  && !ItemTable.knows(engine.type())
+                  && !record.name().matches("(?s)(.*/)?salt");
+          default -> false;
+        };
+  }
+
+  /** Returns whether a user has enabled the engine with this folder. */
+  public boolean hasUserEngine(String folder) {
+    Engine engine = byFolder.get(folder);
+    return engine != null && !engine.isBuiltIn();
+  }
+
+  /**
+   * Returns a value of the field {@code aliases} as it may be shown, such as {@code
+   * auth/userpass/ann}, or nothing if the snapshot doesn't have its login method.
+   */
+  public Optional<String> describeAlias(String alias) {
+    int slash = alias.indexOf('/');
+    return Optional.ofNullable(byAccessor.get(alias.substring(0, slash)))
+        .map(method ->
+            ItemTable.SHOWN_ALIASES.contains(method.type().replaceFirst("^auth/", ""))
+                ? method.path() + alias.substring(slash + 1)
+                : method.path());
+  }
+}

@@ -1,0 +1,170 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/** Reads what a decrypted record contains of its items. */
+public final class RecordReader {
+  private final RecordName source;
+  private final byte[] content;
+
+  private RecordReader(RecordName source, byte[] content) {
+    this.source = source;
+    this.content = content;
+  }
+
+  /**
+   * Reads a record. If it hasn't the form that the table expects, it counts as unknown.
+   *
+   * @param takenAt the snapshot's time
+   */
+  public static List<ItemPart> read(RecordName source, byte[] content, Instant takenAt) {
+    try {
+      return new RecordReader(source, content).parts(takenAt);
+    } catch (IOException | RuntimeException otherForm) {
+      return List.of(new RecordReader(source.asUnknown(), content).unknown());
+    }
+  }
+
+  private List<ItemPart> parts(Instant takenAt) throws IOException {
+    return switch (source.type().form()) {
+      case JSON, SETTINGS, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR -> List.of(part(json()));
+      case OPAQUE, COMPANION -> List.of(part(hash()));
+      case NAMED_JSON -> List.of(named(Json.text(json(), "name").orElse(""), json()));
+      case NAMED_OPAQUE -> List.of(named(ProtobufMessage.parse(content).text(1), hash()));
+      case ROLE_ID -> {
+        String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
+        yield List.of(below(role, hash()));
+      }
+      case KV_SETTINGS -> List.of(kvSettings());
+      case KV_METADATA -> List.of(kvSecret(takenAt));
+      case IDENTITIES ->
+          Identity.read(content).stream().map(identity -> identity.toPart(source)).toList();
+      case MOUNTS -> mounts();
+      case AUDIT_DEVICES -> entries().stream().map(entry -> below(ownName(entry), entry)).toList();
+      case NAMESPACE -> {
+        String path = source.path() + ownName(json()).replaceFirst("(?s).*/", "");
+        yield List.of(new ItemPart(source, source.type(), source.key(), path, json()));
+      }
+      case KV_VERSION, TUNING, ENGINE_KEY, SEAL, CORE, LOCKED, NOISE, UNKNOWN -> List.of(unknown());
+    };
+  }
+
+  private ItemPart part(JsonObject fields) {
+    return below("", fields);
+  }
+
+  /** Returns a part whose path continues with a name from the content. */
+  private ItemPart below(String name, JsonObject fields) {
+    String id = source.folder() + source.itemName() + name;
+    return new ItemPart(source, source.type(), id, source.path() + name, fields);
+  }
+
+  private ItemPart named(String name, JsonObject fields) {
+    String path = source.path();
+    String named = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;
+    return new ItemPart(source, source.type(), source.key(), named, fields);
+  }
+
+  private ItemPart unknown() {
+    return new ItemPart(source, source.type(), "record " + source.key(), source.path(), hash());
+  }
+
+  /** A secret can have the same path, so the ID is another. */
+  private ItemPart kvSettings() {
+    JsonObject settings = KvMetadata.settings(ProtobufMessage.parse(content), 1);
+    settings.asMap().remove("delete_version_after", new JsonPrimitive("0s")); // The default.
+    return new ItemPart(source, source.type(), source.key(), source.path(), settings);
+  }
+
+  private ItemPart kvSecret(Instant takenAt) {
+    KvMetadata secret = new KvMetadata(content);
+    ProtobufMessage message = ProtobufMessage.parse(content);
+    // A deletion can be planned for the future. The snapshot's time is rounded to seconds.
+    Predicate<ProtobufMessage> isDeleted =
+        version -> time(version, 2).filter(at -> !at.isAfter(takenAt.plusSeconds(1))).isPresent();
+    JsonObject fields =
+        Json.of(
+            "version", secret.currentVersion(),
+            "oldest_version", message.number(4),
+            "created_time", time(message, 5).map(Instant::toString),
+            "deleted_versions", versions(message, isDeleted),
+            "destroyed_versions", versions(message, version -> version.number(3) != 0),
+            "stored_versions", secret.readableVersions());
+    fields.asMap().putAll(secret.settings().asMap());
+    ItemPart part = below(secret.name(), fields);
+    part.isSoftDeleted = secret.isDeleted(takenAt);
+    part.changedAt =
+        message.messages(2).stream()
+            .max(Comparator.comparingLong(entry -> entry.number(1)))
+            .map(entry -> entry.message(2))
+            .flatMap(newest -> time(newest, isDeleted.test(newest) ? 2 : 1));
+    return part;
+  }
+
+  private static List<Long> versions(ProtobufMessage metadata, Predicate<ProtobufMessage> test) {
+    return metadata.messages(2).stream()
+        .filter(entry -> test.test(entry.message(2)))
+        .map(entry -> entry.number(1))
+        .sorted()
+        .toList();
+  }
+
+  private static Optional<Instant> time(ProtobufMessage message, int field) {
+    ProtobufMessage time = message.message(field);
+    return Optional.of(Instant.ofEpochSecond(time.number(1), time.number(2)))
+        .filter(Instant.EPOCH::isBefore);
+  }
+
+  private List<ItemPart> mounts() throws IOException {
+    List<ItemPart> parts = new ArrayList<>();
+    for (JsonObject entry : entries()) {
+      Mount mount = new Mount(source.name().replaceFirst("^(core/[^/]+).*", "$1"), entry);
+      String path = source.namespace() + mount.path();
+      String folder = source.folder() + mount.folder();
+      JsonObject place = Json.of("path", path, "tainted", mount.isHalfRemoved());
+      ItemPart engine = new ItemPart(source, source.type(), folder, path, place);
+      engine.isAutomatic = RecordNames.isBuiltIn(mount);
+      String tune = (mount.isLogin() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
+      ItemPart tuning =
+          new ItemPart(
+              source, ItemTable.TUNING, "tuning " + folder, source.namespace() + tune, entry);
+      tuning.describedEngine = Optional.of(path);
+      parts.addAll(List.of(engine, tuning));
+    }
+    return parts;
+  }
+
+  /** Vault has all entries of a table in one record, OpenBao a record for each. */
+  private List<JsonObject> entries() throws IOException {
+    JsonObject table = json();
+    return table.has("entries") ? Json.objects(table, "entries") : List.of(table);
+  }
+
+  private static String ownName(JsonObject entry) {
+    return Json.text(entry, "path").orElse("").replaceFirst("/$", "");
+  }
+
+  private JsonObject json() throws IOException {
+    return StoredJson.parse(source.key(), content);
+  }
+
+  private JsonObject hash() {
+    return Json.of(ItemPart.DATA, HexFormat.of().formatHex(Sha256.newDigest().digest(content)));
+  }
+}

@@ -1,0 +1,207 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+
+/** Reads the metadata of a KV v2 secret, which is Vault's protobuf message {@code KeyMetadata}. */
+public final class KvMetadata {
+  private final String name;
+  private final long currentVersion;
+  private final List<Version> versions = new ArrayList<>(1);
+  private final Settings settings;
+  private final Map<String, String> custom = new TreeMap<>();
+
+  /** A missing time is {@link Instant#EPOCH}. */
+  private record Version(long number, Instant created, Instant deletion, boolean destroyed) {}
+
+  /**
+   * The settings that secrets and engines have in common.
+   *
+   * @param unknown the numbers of the fields that a newer version has added
+   */
+  private record Settings(
+      long maxVersions,
+      boolean casRequired,
+      long deleteAfterSeconds,
+      boolean metadataCasRequired,
+      List<Integer> unknown) {
+    Settings(ProtobufMessage message, int firstField) {
+      this(
+          message.number(firstField),
+          message.number(firstField + 1) > 0,
+          message.message(firstField + 2).number(1),
+          requiresMetadataCas(message),
+          // After the settings, a secret has its custom metadata, and in Vault who changed it last.
+          // OpenBao's own fields are 400 and 401.
+          message.fieldNumbers(
+              field -> field > (firstField == 1 ? 3 : 11) && field != 400 && field != 401));
+    }
+
+    JsonObject json() {
+      JsonObject json =
+          Json.of(
+              "max_versions",
+              maxVersions,
+              "cas_required",
+              casRequired,
+              "delete_version_after",
+              duration(deleteAfterSeconds),
+              "metadata_cas_required",
+              Optional.of(true).filter(_ -> metadataCasRequired));
+      // No server shows these, so a recovery names them as lost.
+      unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
+      return json;
+    }
+  }
+
+  /** Like {@link #read}, but another format causes an unchecked exception. */
+  public KvMetadata(byte[] content) {
+    this(ProtobufMessage.parse(content));
+  }
+
+  private KvMetadata(ProtobufMessage message) {
+    name = message.text(1);
+    currentVersion = message.number(3);
+    settings = new Settings(message, 7);
+    for (ProtobufMessage entry : message.messages(2)) {
+      ProtobufMessage version = entry.message(2);
+      versions.add(
+          new Version(
+              entry.number(1),
+              instant(version.message(1)),
+              instant(version.message(2)),
+              version.number(3) != 0));
+    }
+    message.messages(10).forEach(pair -> custom.put(pair.text(1), pair.text(2)));
+  }
+
+  /** Reads the decrypted content of the entry {@code key}. */
+  public static KvMetadata read(String key, byte[] content) throws ExplainedException {
+    return ProtobufMessage.read(key, content, KvMetadata::new);
+  }
+
+  /** Returns the secret's path below its mount. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns 0 if the secret has no version yet. */
+  public long currentVersion() {
+    return currentVersion;
+  }
+
+  /**
+   * Returns whether the newest version was deleted or destroyed when the snapshot was taken, or is
+   * missing.
+   *
+   * @param takenAt the archive's time, which is rounded to seconds
+   */
+  public boolean isDeleted(Instant takenAt) {
+    return isDeleted(currentVersion, takenAt);
+  }
+
+  /** Like {@link #isDeleted(Instant)}, for any version. */
+  boolean isDeleted(long number, Instant takenAt) {
+    Optional<Version> version = version(number);
+    if (version.isEmpty() || version.get().destroyed()) {
+      return true;
+    }
+    Instant deletion = version.get().deletion();
+    return !deletion.equals(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
+  }
+
+  private Optional<Version> version(long number) {
+    return versions.stream().filter(version -> version.number() == number).findFirst();
+  }
+
+  /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
+  public List<Long> readableVersions() {
+    List<Long> readable = new ArrayList<>(versions.size());
+    for (Version version : versions) {
+      if (!version.destroyed()) {
+        readable.add(version.number());
+      }
+    }
+    readable.sort(null);
+    return readable;
+  }
+
+  /** Returns the {@code metadata} that Vault's API returns for this version, if it exists. */
+  public Optional<JsonObject> describe(long number) {
+    return version(number).map(this::describe);
+  }
+
+  private JsonObject describe(Version version) {
+    JsonObject description = Json.of("created_time", time(version.created()));
+    description.add("custom_metadata", custom.isEmpty() ? JsonNull.INSTANCE : custom());
+    description.addProperty("deletion_time", time(version.deletion()));
+    description.addProperty("destroyed", version.destroyed());
+    description.addProperty("version", version.number());
+    return description;
+  }
+
+  /** Returns when a version was written, or an empty text if it doesn't exist. */
+  public String createdTime(long number) {
+    return version(number).map(version -> time(version.created())).orElse("");
+  }
+
+  /** Returns the custom metadata and all settings, as the API has them. */
+  public JsonObject settings() {
+    JsonObject json = settings.json();
+    json.add("custom_metadata", custom());
+    return json;
+  }
+
+  /**
+   * Returns the settings that secrets and engines have in common.
+   *
+   * @param firstField the number of the message's field {@code max_versions}
+   */
+  public static JsonObject settings(ProtobufMessage message, int firstField) {
+    return new Settings(message, firstField).json();
+  }
+
+  /** Reads a setting that only OpenBao has, from a secret's metadata or an engine's settings. */
+  public static boolean requiresMetadataCas(ProtobufMessage message) {
+    return message.number(400) > 0;
+  }
+
+  /** Formats seconds as the server does, such as {@code 1h0m0s}. -1 means never. */
+  private static String duration(long seconds) {
+    String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";
+    String hours = seconds < 3_600 ? "" : seconds / 3_600 + "h";
+    return hours + minutes + seconds % 60 + "s";
+  }
+
+  private JsonObject custom() {
+    JsonObject json = new JsonObject();
+    custom.forEach(json::addProperty);
+    return json;
+  }
+
+  /** Formats a timestamp as Vault does. A missing one is an empty text. */
+  public static String time(ProtobufMessage timestamp) {
+    return time(instant(timestamp));
+  }
+
+  private static String time(Instant time) {
+    return time.equals(Instant.EPOCH)
+        ? ""
+        : DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.atOffset(ZoneOffset.UTC));
+  }
+
+  private static Instant instant(ProtobufMessage timestamp) {
+    return Instant.ofEpochSecond(timestamp.number(1), timestamp.number(2));
+  }
+}

@@ -1,0 +1,100 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.storage.AesGcm;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * Computes where KV v2 stores a secret's metadata, so that a single secret is found without
+ * decrypting all others. The engine encrypts each part of a path, always with the same result.
+ */
+public final class KvNames {
+  private static final String DIGITS =
+      "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+  private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
+
+  /** The engine never rotates the key of its names. */
+  private static final String KEY_VERSION = "1";
+
+  private final KvMount mount;
+
+  /** The first step of HKDF, which is the same for all names. */
+  private final byte[] extractedKey;
+
+  private record Policy(Map<String, Key> keys) {}
+
+  private record Key(String key) {
+    byte[] bytes() {
+      return Base64.getDecoder().decode(key);
+    }
+  }
+
+  private KvNames(KvMount mount, byte[] key) {
+    this.mount = mount;
+    this.extractedKey = Sha256.hmac(new byte[32], key);
+  }
+
+  /** Returns nothing if the engine has no key in the known form. */
+  public static Optional<KvNames> of(Namespace namespace, KvMount mount) throws IOException {
+    try (EntryReader reader = namespace.open()) {
+      if (!reader.find(mount.storage() + "policy/metadata")) {
+        return Optional.empty();
+      }
+      byte[] content = namespace.decrypt(reader);
+      try {
+        Key key = StoredJson.read(reader.key(), content, Policy.class).keys().get(KEY_VERSION);
+        return Optional.ofNullable(key).map(found -> new KvNames(mount, found.bytes()));
+      } catch (IOException | IllegalArgumentException otherForm) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  /** Returns the key of the entry with the metadata of the secret {@code name}. */
+  public String metadataKey(String name) {
+    String prefix = mount.namePrefix().substring(0, mount.namePrefix().length() - 1);
+    StringBuilder key = new StringBuilder(prefix);
+    // The engine knows only the part below its own folder: UUID/metadata.
+    String parent = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
+    for (String part : name.split("/", -1)) {
+      key.append('/').append(base62(encrypt(parent, part.getBytes(StandardCharsets.UTF_8))));
+      parent += "/" + part;
+    }
+    return key.toString();
+  }
+
+  private String encrypt(String parent, byte[] part) {
+    byte[] aesKey = expand(new byte[0], parent, 1);
+    byte[] nonce = Arrays.copyOf(Sha256.hmac(expand(aesKey, parent, 2), part), AesGcm.NONCE_BYTES);
+    byte[] encrypted = AesGcm.encrypt(aesKey, nonce, part, new byte[0]);
+    return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(encrypted);
+  }
+
+  /** Returns a block of HKDF-SHA256 (RFC 5869). */
+  private byte[] expand(byte[] previous, String parent, int block) {
+    byte[] info = (parent + (char) block).getBytes(StandardCharsets.UTF_8);
+    byte[] message = Arrays.copyOf(previous, previous.length + info.length);
+    System.arraycopy(info, 0, message, previous.length, info.length);
+    return Sha256.hmac(extractedKey, message);
+  }
+
+  private static String base62(String text) {
+    StringBuilder digits = new StringBuilder();
+    BigInteger rest = new BigInteger(1, text.getBytes(StandardCharsets.US_ASCII));
+    while (rest.signum() > 0) {
+      BigInteger[] step = rest.divideAndRemainder(BASE);
+      digits.append(DIGITS.charAt(step[1].intValue()));
+      rest = step[0];
+    }
+    return digits.reverse().toString();
+  }
+}

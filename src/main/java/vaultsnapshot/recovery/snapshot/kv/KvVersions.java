@@ -1,0 +1,174 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import com.google.gson.JsonNull;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * Reads the data of a KV v2 engine. Each version is in an entry of its own, whose key is a salted
+ * hash. The names stand before the salt, and the salt before the versions.
+ */
+public final class KvVersions {
+  private static final byte[] NO_DATA = "null".getBytes(StandardCharsets.US_ASCII);
+
+  private final Namespace namespace;
+  private final KvMount mount;
+  private final List<Version> unsalted = new ArrayList<>();
+  private final NavigableMap<String, Version> wanted = new TreeMap<>();
+  private boolean hasNoSalt;
+
+  private record Version(KvMetadata secret, long number) {}
+
+  KvVersions(Namespace namespace, KvMount mount) {
+    this.namespace = namespace;
+    this.mount = mount;
+  }
+
+  /** Chooses which version of a secret to read, if any. */
+  @FunctionalInterface
+  interface Choice {
+    Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
+  }
+
+  /** Reads one version of each chosen secret. Also names those whose data is missing. */
+  void read(Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    read(mount.namePrefix(), choice, receiver);
+  }
+
+  /** Like {@link #read(Choice, Content.Visitor)}, for a choice that wants only this secret. */
+  void readOne(String name, Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    String prefix = mount.namePrefix();
+    Optional<String> key = KvNames.of(namespace, mount).map(names -> names.metadataKey(name));
+    try (EntryReader reader = namespace.open()) {
+      // Otherwise all are searched, in case that a server encrypts names in another way.
+      if (key.isPresent() && reader.find(key.get()) && metadata(reader).name().equals(name)) {
+        prefix = key.get();
+      }
+    }
+    read(prefix, choice, receiver);
+  }
+
+  private KvMetadata metadata(EntryReader entry) throws IOException {
+    return KvMetadata.read(entry.key(), namespace.decrypt(entry));
+  }
+
+  private void read(String namePrefix, Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    try (EntryReader reader = namespace.open()) {
+      while (reader.next(namePrefix)) {
+        KvMetadata secret = metadata(reader);
+        choice
+            .version(secret, reader.archive().time())
+            .ifPresent(number -> unsalted.add(new Version(secret, number)));
+      }
+      if (reader.find(mount.storage() + "salt")) {
+        useSalt(new String(namespace.decrypt(reader), StandardCharsets.UTF_8));
+      } else {
+        useTimes();
+      }
+      String versions = mount.storage() + "versions/";
+      Instant takenAt = reader.archive().time();
+      while (!wanted.isEmpty()) {
+        if (!reader.next(hasNoSalt ? versions : wanted.firstKey())) {
+          if (hasNoSalt) {
+            break;
+          }
+          unsalted.add(wanted.pollFirstEntry().getValue());
+          continue;
+        }
+        Content<byte[]> content = namespace.content(reader);
+        Version version =
+            wanted.remove(hasNoSalt ? createdTime(reader.key(), content) : reader.key());
+        if (version != null) {
+          receiver.accept(path(version), () -> secret(version, content, takenAt));
+        }
+      }
+    }
+    unsalted.addAll(wanted.values());
+    for (Version lost : unsalted) {
+      receiver.accept(
+          path(lost),
+          () -> {
+            throw new ExplainedException(
+                "The snapshot lacks its data. Choose another snapshot with --snapshot.");
+          });
+    }
+  }
+
+  private String path(Version version) {
+    return mount.path() + version.secret().name();
+  }
+
+  private static String createdTime(String key, Content<byte[]> version) throws IOException {
+    return ProtobufMessage.read(
+        key, version.read(), message -> KvMetadata.time(message.message(2)));
+  }
+
+  /**
+   * Finds the versions by the nanosecond in which they were written. If the first write to an
+   * engine was refused as too large, OpenBao never stores the salt, and can't read the engine
+   * itself after a restart.
+   */
+  private void useTimes() {
+    hasNoSalt = true;
+    Map<String, List<Version>> byTime =
+        unsalted.stream()
+            .collect(
+                Collectors.groupingBy(version -> version.secret().createdTime(version.number())));
+    // If two have the same time, nothing shows which is which. They count as missing.
+    byTime.forEach((time, versions) ->
+        versions.forEach(version ->
+            wanted.put(
+                versions.size() == 1 ? time : "ambiguous " + version.secret().name(), version)));
+    unsalted.clear();
+  }
+
+  private KvSecret secret(Version version, Content<byte[]> content, Instant takenAt)
+      throws IOException {
+    String path = path(version);
+    byte[] data = ProtobufMessage.read(path, content.read(), message -> message.bytes(1));
+    return new KvSecret(
+        path,
+        Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
+        version.secret().describe(version.number()),
+        version.secret().settings(),
+        version.secret().isDeleted(version.number(), takenAt));
+  }
+
+  private void useSalt(String salt) {
+    for (Version version : unsalted) {
+      wanted.put(key(mount, salt, version.secret().name(), version.number()), version);
+    }
+    unsalted.clear();
+  }
+
+  /** Returns the key of the entry with a version's data. */
+  public static String key(KvMount mount, String salt, String name, long version) {
+    String hash = HexFormat.of().formatHex(hash(Sha256.newDigest(), salt, name, version));
+    return mount.storage() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
+  }
+
+  public static byte[] hash(MessageDigest sha256, String salt, String name, long version) {
+    return sha256.digest((salt + name + "|" + version).getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,5 @@
+/** Reads the secrets of KV engines from a snapshot. */
+@NullMarked
+package vaultsnapshot.recovery.snapshot.kv;
+
+import org.jspecify.annotations.NullMarked;

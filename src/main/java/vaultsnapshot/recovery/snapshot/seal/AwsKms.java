@@ -1,0 +1,104 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.kms.KmsClientBuilder;
+import software.amazon.awssdk.services.kms.model.DisabledException;
+import software.amazon.awssdk.services.kms.model.IncorrectKeyException;
+import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
+import software.amazon.awssdk.services.kms.model.KmsInvalidStateException;
+import software.amazon.awssdk.services.kms.model.NotFoundException;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+
+/** Decrypts with the AWS KMS key of a cluster that has auto-unseal. */
+final class AwsKms implements KeyService {
+  private static final Pattern ARN = Pattern.compile("arn:[^:]+:kms:([a-z0-9-]+):[^:]*:.+");
+
+  @Override
+  public String type() {
+    return "awskms";
+  }
+
+  @Override
+  public Optional<String> keyChosenBy(String keyArn) {
+    return Optional.of(SealEntries.withoutReplicaRegion(keyArn));
+  }
+
+  @Override
+  public byte[] unwrap(
+      String keyArn, byte[] wrappedKey, Map<String, String> variables, Consumer<String> beforeUse)
+      throws IOException {
+    Matcher arn = ARN.matcher(keyArn);
+    if (!arn.matches()) {
+      throw new ExplainedException(
+          "The snapshot names no valid KMS key, so it can't be decrypted. Use another snapshot.");
+    }
+    if (keyArn.contains(":key/mrk-")) {
+      // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
+      try (KmsClient kms = client().build()) {
+        String region = kms.serviceClientConfiguration().region().id();
+        return decrypt(
+            kms, keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region), wrappedKey, beforeUse);
+      } catch (SdkException noReplica) {
+        // The key's own Region follows.
+      }
+    }
+    try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
+      return decrypt(kms, keyArn, wrappedKey, beforeUse);
+    } catch (InvalidCiphertextException | IncorrectKeyException notOfThisKey) {
+      throw new DamagedArchiveException(
+          "it names the KMS key %s, but that key didn't encrypt it. Use another snapshot."
+              .formatted(Printable.line(keyArn)));
+    } catch (SdkException failure) {
+      throw new UnavailableKeyException(
+          Printable.line(
+              "AWS KMS didn't decrypt: %s. %s%s."
+                  .formatted(
+                      failure.getMessage(),
+                      advice(failure, keyArn),
+                      keyArn.contains(":key/mrk-")
+                          ? ", or set AWS_REGION to a replica's Region"
+                          : "")),
+          failure);
+    }
+  }
+
+  private static String advice(SdkException failure, String keyArn) {
+    return switch (failure) {
+      case DisabledException _ -> "If you can, enable the key " + keyArn;
+      case KmsInvalidStateException _ ->
+          "If you can, cancel the deletion of " + keyArn + " and enable it";
+      case NotFoundException _ -> "Check whether " + keyArn + " was deleted";
+      case SdkClientException _ ->
+          "Check that you can reach KMS, and that your AWS credentials allow kms:Decrypt on "
+              + keyArn;
+      default -> "Check that your AWS credentials allow kms:Decrypt on " + keyArn;
+    };
+  }
+
+  private static KmsClientBuilder client() {
+    return KmsClient.builder().httpClientBuilder(AwsHttpClients.builder());
+  }
+
+  private static byte[] decrypt(
+      KmsClient kms, String keyArn, byte[] wrappedKey, Consumer<String> beforeUse) {
+    beforeUse.accept("KMS key " + keyArn);
+    return kms.decrypt(
+            request -> request.keyId(keyArn).ciphertextBlob(SdkBytes.fromByteArray(wrappedKey)))
+        .plaintext()
+        .asByteArray();
+  }
+}

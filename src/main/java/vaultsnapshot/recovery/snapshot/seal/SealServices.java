@@ -1,0 +1,58 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.Failures;
+
+/**
+ * Decrypts with the keys that are outside a cluster: in a transit engine or a {@link KeyService}.
+ *
+ * @param variables the environment variables
+ * @param beforeUse receives the name of a key before each request, such as {@code KMS key ARN}
+ */
+public record SealServices(Map<String, String> variables, Consumer<String> beforeUse) {
+
+  /** Returns what has this seal's key. For an unknown seal, each use of it fails. */
+  public SealKeyUnwrapper of(Seal seal) {
+    if (seal.isTransit()) {
+      return new TransitSeal(variables, beforeUse);
+    }
+    return (keyId, wrappedKey) ->
+        seal.keyService()
+            .orElseThrow(SealServices::unknownSeal)
+            .unwrap(keyId, wrappedKey, variables, beforeUse);
+  }
+
+  private static UnavailableKeyException unknownSeal() {
+    return new UnavailableKeyException(
+        "Only these seals are supported: shamir, static, %s, transit."
+            .formatted(
+                KeyService.all().stream().map(KeyService::type).collect(Collectors.joining(", "))));
+  }
+
+  /** Returns whether the user's credentials can decrypt snapshots with this seal. */
+  public boolean opens(Seal seal) {
+    return !seal.keyId().isEmpty() && whyNotOpened(seal).isEmpty();
+  }
+
+  /** Returns why the user's credentials don't decrypt the root key that this seal has encrypted. */
+  public Optional<String> whyNotOpened(Seal seal) {
+    SealKeyUnwrapper key = of(seal);
+    try {
+      return new SealedMessage(seal.rootKeyBytes()).isOpenedBy(key)
+          ? Optional.empty()
+          : Optional.of(key.wrongKeyAdvice());
+    } catch (IOException denied) {
+      return Optional.of(Failures.message(denied));
+    }
+  }
+
+  /** The variables contain tokens. */
+  @Override
+  public String toString() {
+    return "seal services";
+  }
+}

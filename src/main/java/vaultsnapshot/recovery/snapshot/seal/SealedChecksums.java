@@ -1,0 +1,42 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+
+/**
+ * SHA256SUMS and its encrypted copy. An attacker who changes the archive can recompute the first,
+ * but not the second.
+ */
+@SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
+public record SealedChecksums(byte[] plain, SealedMessage message) {
+
+  /** Returns whether an owner of this AES key wrote the archive. */
+  public boolean areSealedWith(byte[] key) {
+    return equal(message.decrypt(key));
+  }
+
+  private boolean equal(Optional<byte[]> decrypted) {
+    return decrypted.map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
+  }
+
+  /** Fails unless an owner of the seal's key wrote the archive. */
+  public void check(SealKeyUnwrapper sealKey) throws IOException {
+    if (!equal(message.open(sealKey))) {
+      throw changed();
+    }
+  }
+
+  public static DamagedArchiveException changed() {
+    return new DamagedArchiveException(
+        "the archive was changed after the cluster wrote it. Use another snapshot.");
+  }
+
+  /** The order of the lines differs between SHA256SUMS and its encrypted copy. */
+  private static Set<String> lines(byte[] text) {
+    return new String(text, StandardCharsets.UTF_8).lines().collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,120 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.storage.AesGcm;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+
+/**
+ * A message that the cluster's seal encrypted. It is the protobuf message {@code BlobInfo}, with
+ * the fields 1 ciphertext, 2 nonce and 5 key information, which has the fields 3 key id and 5
+ * encrypted AES key. With Shamir, the ciphertext begins with the nonce.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
+public record SealedMessage(byte[] bytes) {
+  private static final int CIPHERTEXT = 1;
+  private static final int NONCE = 2;
+  private static final int KEY_INFORMATION = 5;
+
+  /** Returns whether Vault Enterprise wrote the message. It adds text around it. */
+  public boolean isFromEnterprise() {
+    return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
+  }
+
+  public boolean isWellFormed() {
+    try {
+      ProtobufMessage.parse(bytes).message(KEY_INFORMATION);
+      return true;
+    } catch (BufferUnderflowException otherFormat) {
+      return false;
+    }
+  }
+
+  /** Returns whether the message has an AES key of its own, which a service must decrypt. */
+  public boolean hasWrappedKey() {
+    return isWellFormed() && wrappedKey().length > 0;
+  }
+
+  /** Returns whether a transit engine encrypted the content, which is then a text. */
+  public boolean isTransit() {
+    return isWellFormed()
+        && new String(ciphertext(), StandardCharsets.ISO_8859_1).matches("vault:v\\d+:[!-~]+");
+  }
+
+  /** Returns whether only a service outside the cluster can decrypt the message. */
+  public boolean needsService() {
+    return hasWrappedKey() || isTransit();
+  }
+
+  public byte[] wrappedKey() {
+    return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).bytes(5);
+  }
+
+  byte[] ciphertext() {
+    return ProtobufMessage.parse(bytes).bytes(CIPHERTEXT);
+  }
+
+  SealedMessage withCiphertext(byte[] ciphertext) {
+    return new SealedMessage(ProtobufMessage.replace(bytes, Map.of(CIPHERTEXT, ciphertext)));
+  }
+
+  /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
+  public String keyId() {
+    return ProtobufMessage.parse(bytes).message(KEY_INFORMATION).text(3);
+  }
+
+  /** Returns the AES key of this message. The caller overwrites it after use. */
+  public byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
+    return sealKey.unwrap(keyId(), wrappedKey());
+  }
+
+  /** Returns the content, or nothing if the seal's key is another one. */
+  public Optional<byte[]> open(SealKeyUnwrapper sealKey) throws IOException {
+    if (!isWellFormed()) {
+      return Optional.empty();
+    }
+    byte[] key = unwrapKey(sealKey);
+    try {
+      return sealKey.decrypt(this, key);
+    } finally {
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  public boolean isOpenedBy(SealKeyUnwrapper sealKey) throws IOException {
+    Optional<byte[]> content = open(sealKey);
+    content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
+    return content.isPresent();
+  }
+
+  /** Returns the content, or nothing if the key is wrong. */
+  Optional<byte[]> decrypt(byte[] key) {
+    if (!isWellFormed()) {
+      return Optional.empty();
+    }
+    ProtobufMessage message = ProtobufMessage.parse(bytes);
+    byte[] nonce = message.bytes(NONCE);
+    byte[] ciphertext = message.bytes(CIPHERTEXT);
+    byte[] nonceAndCiphertext = Arrays.copyOf(nonce, nonce.length + ciphertext.length);
+    System.arraycopy(ciphertext, 0, nonceAndCiphertext, nonce.length, ciphertext.length);
+    return AesGcm.decrypt(key, nonceAndCiphertext, 0, new byte[0]);
+  }
+
+  /** Returns a message with other content that the same key opens. */
+  public SealedMessage withContent(byte[] content, byte[] key) {
+    byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
+    int nonceBytes = ProtobufMessage.parse(bytes).bytes(NONCE).length;
+    return new SealedMessage(
+        ProtobufMessage.replace(
+            bytes,
+            Map.of(
+                CIPHERTEXT,
+                Arrays.copyOfRange(encrypted, nonceBytes, encrypted.length),
+                NONCE,
+                Arrays.copyOf(encrypted, nonceBytes))));
+  }
+}

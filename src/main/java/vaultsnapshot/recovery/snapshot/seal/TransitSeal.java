@@ -1,0 +1,173 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.http.VaultRequest;
+import vaultsnapshot.core.vault.http.VaultResponse;
+
+/**
+ * Uses the transit engine of the server that unseals a cluster. Its messages have no AES key: the
+ * engine encrypts their content itself.
+ *
+ * @param variables the environment. A message names neither the server nor the key
+ * @param beforeUse receives the key's name and address before each request
+ */
+record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
+    implements SealKeyUnwrapper {
+  private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
+  private static final String NAME = "\\w[\\w.@-]*";
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** The engine's answers to the ciphertext of another key. */
+  private static final Pattern OTHER_KEY =
+      Pattern.compile("authentication failed|invalid ciphertext|too new");
+
+  private record Settings(VaultSettings server, Secret token, String mount, List<String> keys) {}
+
+  private record Decrypted(String key, String base64) {
+    @Override
+    public String toString() {
+      return "content that " + key + " decrypted";
+    }
+  }
+
+  @Override
+  public String wrongKeyAdvice() {
+    return "This transit key isn't the right one. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot was sealed with another key, list both in any order: KEY1,KEY2."
+        .formatted(PREFIX);
+  }
+
+  @Override
+  public byte[] unwrap(String keyId, byte[] wrappedKey) {
+    return new byte[0];
+  }
+
+  @Override
+  public Optional<byte[]> decrypt(SealedMessage message, byte[] none) throws IOException {
+    return decrypt(settings(), message).map(found -> Base64.getDecoder().decode(found.base64()));
+  }
+
+  @Override
+  public SealedMessage encrypt(SealedMessage like, byte[] content, byte[] none) throws IOException {
+    Settings settings = settings();
+    String key =
+        decrypt(settings, like)
+            .orElseThrow(() -> new UnavailableKeyException("The transit key was replaced."))
+            .key();
+    Secret plaintext = new Secret(Base64.getEncoder().encodeToString(content));
+    VaultResponse response = send(settings, "encrypt/" + key, "plaintext", plaintext);
+    return like.withCiphertext(field(response, "ciphertext").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The snapshot and the cluster that gets it can have different keys. */
+  private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
+    Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
+    for (String key : message.isTransit() ? settings.keys() : List.<String>of()) {
+      beforeUse.accept(
+          "transit key %s at %s".formatted(key, settings.server().addresses().getFirst()));
+      VaultResponse response = send(settings, "decrypt/" + key, "ciphertext", ciphertext);
+      if (response.status() != 400 || !OTHER_KEY.matcher(response.body()).find()) {
+        return Optional.of(new Decrypted(key, field(response, "plaintext")));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static VaultResponse send(Settings settings, String path, String field, Secret value)
+      throws IOException {
+    VaultRequest request =
+        VaultRequest.of(VaultOperation.TRANSIT_SEAL, "/v1/" + settings.mount() + "/" + path)
+            .withToken(settings.token())
+            .withBody(Json.of(field, value.value()), value);
+    try (VaultClient server = new VaultClient(settings.server(), Instant.now().plus(TIMEOUT))) {
+      return server.send(request);
+    } catch (VaultException unreachable) {
+      throw new UnavailableKeyException(withOwnNames(unreachable.getMessage()) + ".", unreachable);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ClosedByInterruptException();
+    }
+  }
+
+  private static String field(VaultResponse response, String name) throws UnavailableKeyException {
+    return response
+        .json()
+        .flatMap(json -> Json.object(json, "data"))
+        .flatMap(data -> Json.line(data, name))
+        .filter(text -> text.matches("(vault:v\\d+:)?[A-Za-z0-9+/]+={0,2}"))
+        .orElseThrow(
+            () -> new UnavailableKeyException(response.failure(advice(response)).getMessage()));
+  }
+
+  private static String advice(VaultResponse response) {
+    return response.body().contains("too old")
+        ? "This needs an old version of the key. On the transit server, lower the key's min_decryption_version."
+        : "Check that this server is unsealed and has the key, and that %sTOKEN may update %s."
+            .formatted(PREFIX, response.request().path().substring("/v1/".length()));
+  }
+
+  /** Never falls back to VAULT_ADDR or VAULT_TOKEN, which belong to another server. */
+  private Settings settings() throws UnavailableKeyException {
+    Map<String, String> own = new HashMap<>(variables);
+    own.keySet().removeIf(name -> name.startsWith("VAULT_"));
+    variables.forEach((name, value) -> {
+      if (name.startsWith(PREFIX)) {
+        own.put("VAULT_" + name.substring(PREFIX.length()), value);
+      }
+    });
+    Environment environment = new Environment(own, new Problems());
+    environment.required("VAULT_ADDR", "the address of the server with the transit key");
+    String token = environment.required("VAULT_TOKEN", "a token that may use the key");
+    String keys = environment.required("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
+    String mount = environment.text("VAULT_MOUNT_PATH").orElse("transit").replaceAll("^/|/$", "");
+    if (!keys.matches("|%s(,%s)*".formatted(NAME, NAME))) {
+      environment
+          .problems()
+          .add("VAULT_KEY_NAME", "is invalid. Set it to one key's name, or to two with a comma");
+    }
+    if (!mount.matches("%s(/%s)*".formatted(NAME, NAME))) {
+      environment
+          .problems()
+          .add("VAULT_MOUNT_PATH", "is invalid. Set it to a path such as transit or team/transit");
+    }
+    try {
+      environment.problems().throwIfAny("Settings");
+      VaultSettings server = VaultVariables.settings(environment);
+      environment.problems().throwIfAny("Settings");
+      return new Settings(server, new Secret(token), mount, List.of(keys.split(",", -1)));
+    } catch (InvalidInputException invalid) {
+      throw new UnavailableKeyException(
+          withOwnNames(String.join(". ", invalid.problems())) + ".", invalid);
+    }
+  }
+
+  /** The variables contain tokens. */
+  @Override
+  public String toString() {
+    return "transit seal";
+  }
+
+  private static String withOwnNames(String message) {
+    return message.replaceAll("\\bVAULT_", PREFIX);
+  }
+}

@@ -1,0 +1,80 @@
+package vaultsnapshot.recovery.snapshot.storage;
+
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/** Decrypts AES-256-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16 bytes). */
+public final class AesGcm {
+  public static final int NONCE_BYTES = 12;
+  private static final int TAG_BYTES = 16;
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Set<Integer> KEY_BYTES = Set.of(16, 24, 32);
+
+  /** Creating a cipher takes longer than decrypting an entry. */
+  private static final ThreadLocal<Cipher> DECRYPTOR = ThreadLocal.withInitial(AesGcm::newCipher);
+
+  private AesGcm() {}
+
+  /**
+   * Decrypts {@code message} from {@code start} to its end. Returns nothing if the key, the message
+   * or the additional data is wrong.
+   */
+  public static Optional<byte[]> decrypt(
+      byte[] key, byte[] message, int start, byte[] additionalData) {
+    int ciphertext = start + NONCE_BYTES;
+    if (message.length < ciphertext + TAG_BYTES || !KEY_BYTES.contains(key.length)) {
+      return Optional.empty();
+    }
+    try {
+      byte[] nonce = Arrays.copyOfRange(message, start, ciphertext);
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce, additionalData);
+      return Optional.of(cipher.doFinal(message, ciphertext, message.length - ciphertext));
+    } catch (AEADBadTagException wrong) {
+      return Optional.empty();
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
+    }
+  }
+
+  /** Encrypts with a new nonce, and returns the result in the same format. */
+  public static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
+    byte[] nonce = new byte[NONCE_BYTES];
+    RANDOM.nextBytes(nonce);
+    return encrypt(key, nonce, content, additionalData);
+  }
+
+  /** Never use a key and a nonce for two different contents. */
+  public static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
+    try {
+      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, nonce, additionalData);
+      byte[] message = Arrays.copyOf(nonce, NONCE_BYTES + content.length + TAG_BYTES);
+      cipher.doFinal(content, 0, content.length, message, NONCE_BYTES);
+      return message;
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
+    }
+  }
+
+  private static Cipher cipher(int mode, byte[] key, byte[] nonce, byte[] additionalData)
+      throws GeneralSecurityException {
+    Cipher cipher = mode == Cipher.DECRYPT_MODE ? DECRYPTOR.get() : newCipher();
+    cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BYTES * 8, nonce));
+    cipher.updateAAD(additionalData);
+    return cipher;
+  }
+
+  private static Cipher newCipher() {
+    try {
+      return Cipher.getInstance("AES/GCM/NoPadding");
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
+    }
+  }
+}

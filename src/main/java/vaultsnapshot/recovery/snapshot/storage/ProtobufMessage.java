@@ -1,0 +1,174 @@
+package vaultsnapshot.recovery.snapshot.storage;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Reads a protobuf message. Fields have numbers, and missing fields are 0 or empty. */
+public final class ProtobufMessage {
+  private static final Field MISSING = new Field(0, 0, 0, 0, 0);
+
+  private final byte[] bytes;
+  private final List<Field> fields = new ArrayList<>(4);
+
+  /** How far the constructor has read. */
+  private int position;
+
+  /** A number, or the place of a text. Texts aren't copied before they are needed. */
+  private record Field(int tag, long number, int tagStart, int start, int end) {}
+
+  private ProtobufMessage(byte[] bytes, int start, int end) {
+    this.bytes = bytes;
+    this.position = start;
+    while (position < end) {
+      int fieldStart = position;
+      int tag = (int) readNumber(end);
+      long number = readNumber(end);
+      int textStart = position;
+      if ((tag & 7) == 2) {
+        if (number < 0 || number > end - position) {
+          throw new BufferUnderflowException();
+        }
+        position += (int) number;
+      }
+      fields.add(new Field(tag, number, fieldStart, textStart, position));
+    }
+  }
+
+  /**
+   * Parses a message, whose bytes must stay unchanged. Vault's messages have only numbers and
+   * texts.
+   *
+   * @throws BufferUnderflowException if the message has another format
+   */
+  public static ProtobufMessage parse(byte[] bytes) {
+    return new ProtobufMessage(bytes, 0, bytes.length);
+  }
+
+  /**
+   * Reads a stored message into a value.
+   *
+   * @param name the entry's key or the item's path, for the error message
+   * @throws ExplainedException if the message, or one that {@code form} reads, has another format
+   */
+  public static <T> T read(String name, byte[] bytes, Function<ProtobufMessage, T> form)
+      throws ExplainedException {
+    try {
+      return form.apply(parse(bytes));
+    } catch (BufferUnderflowException | DateTimeException | ArithmeticException otherFormat) {
+      throw StoredJson.unknownForm(name);
+    }
+  }
+
+  /** Returns a repeated text. */
+  public List<String> texts(int field) {
+    return fields.stream()
+        .filter(text -> text.tag() == (field << 3 | 2))
+        .map(text ->
+            new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8))
+        .toList();
+  }
+
+  /** Returns the numbers of those fields of the message that match. */
+  public List<Integer> fieldNumbers(IntPredicate wanted) {
+    List<Integer> numbers = new ArrayList<>(0);
+    for (Field field : fields) {
+      if (wanted.test(field.tag() >>> 3)) {
+        numbers.add(field.tag() >>> 3);
+      }
+    }
+    return List.copyOf(numbers);
+  }
+
+  public long number(int field) {
+    return last(field << 3).number();
+  }
+
+  public byte[] bytes(int field) {
+    Field text = last(field << 3 | 2);
+    return Arrays.copyOfRange(bytes, text.start(), text.end());
+  }
+
+  public String text(int field) {
+    Field text = last(field << 3 | 2);
+    return new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8);
+  }
+
+  public ProtobufMessage message(int field) {
+    Field text = last(field << 3 | 2);
+    return new ProtobufMessage(bytes, text.start(), text.end());
+  }
+
+  /** Returns a repeated field. Map entries are messages with the key in field 1, the value in 2. */
+  public List<ProtobufMessage> messages(int field) {
+    List<ProtobufMessage> messages = new ArrayList<>();
+    for (Field text : fields) {
+      if (text.tag() == (field << 3 | 2)) {
+        messages.add(new ProtobufMessage(bytes, text.start(), text.end()));
+      }
+    }
+    return messages;
+  }
+
+  private Field last(int tag) {
+    for (int i = fields.size() - 1; i >= 0; i--) {
+      if (fields.get(i).tag() == tag) {
+        return fields.get(i);
+      }
+    }
+    return MISSING;
+  }
+
+  /**
+   * Returns a copy of a message in which these fields have other bytes. Others stay as they are.
+   */
+  public static byte[] replace(byte[] message, Map<Integer, byte[]> fields) {
+    ByteArrayOutputStream copy = new ByteArrayOutputStream();
+    for (Field field : parse(message).fields) {
+      byte[] replacement = fields.get(field.tag() >>> 3);
+      if (replacement == null) {
+        copy.write(message, field.tagStart(), field.end() - field.tagStart());
+      } else {
+        writeBytes(copy, field.tag() >>> 3, replacement);
+      }
+    }
+    return copy.toByteArray();
+  }
+
+  public static void writeBytes(ByteArrayOutputStream out, int field, byte[] value) {
+    writeNumber(out, field << 3 | 2);
+    writeNumber(out, value.length);
+    out.writeBytes(value);
+  }
+
+  public static void writeNumber(ByteArrayOutputStream out, long number) {
+    long rest = number;
+    for (; rest > 0x7f; rest >>>= 7) {
+      out.write((int) (rest & 0x7f) | 0x80);
+    }
+    out.write((int) rest);
+  }
+
+  private long readNumber(int end) {
+    long number = 0;
+    int shift = 0;
+    byte next;
+    do {
+      if (position == end) {
+        throw new BufferUnderflowException();
+      }
+      next = bytes[position++];
+      number |= (next & 0x7fL) << shift;
+      shift += 7;
+    } while (next < 0);
+    return number;
+  }
+}

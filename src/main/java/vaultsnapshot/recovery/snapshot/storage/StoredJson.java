@@ -1,0 +1,83 @@
+package vaultsnapshot.recovery.snapshot.storage;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.util.zip.GZIPInputStream;
+import vaultsnapshot.core.archive.EntryLimit;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * Reads the JSON that Vault stores into records. Declare only the fields that you need, with {@code
+ * SerializedName} for Vault's spelling. All are required, except an {@code Optional} or a {@code
+ * List}. A record's constructor can refuse a value by throwing.
+ */
+public final class StoredJson {
+  private StoredJson() {}
+
+  /**
+   * Parses decrypted JSON. If it begins with {@code G}, the rest is compressed with gzip.
+   *
+   * @param name the entry's key or the secret's path, for the error message
+   */
+  public static JsonObject parse(String name, byte[] content) throws IOException {
+    byte[] json = content;
+    if (content.length > 0 && content[0] == 'G') {
+      try (InputStream in =
+          new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
+        json = in.readNBytes(EntryLimit.MAX_BYTES + 1);
+      } catch (IOException notGzip) {
+        throw unknownForm(name);
+      }
+      if (json.length > EntryLimit.MAX_BYTES) {
+        throw new ExplainedException(
+            "%s can't be read, because it has more than %d MiB when it is decompressed."
+                .formatted(name, EntryLimit.MAX_BYTES >> 20));
+      }
+    }
+    return Json.object(new String(json, StandardCharsets.UTF_8))
+        .orElseThrow(() ->
+            new ExplainedException(
+                "%s can't be read. Only JSON objects with at most %,d levels can."
+                    .formatted(name, Json.MAX_DEPTH)));
+  }
+
+  /** Like {@link #read(String, JsonObject, Class)}, for the decrypted content of an entry. */
+  public static <T extends Record> T read(String name, byte[] content, Class<T> form)
+      throws IOException {
+    return read(name, parse(name, content), form);
+  }
+
+  /**
+   * Reads a record.
+   *
+   * @param name the entry's key or the item's path, for the error message
+   * @throws ExplainedException if a field is missing or has another type
+   */
+  public static <T extends Record> T read(String name, JsonObject json, Class<T> form)
+      throws ExplainedException {
+    try {
+      return RecordJson.read(json, form);
+    } catch (JsonParseException
+        | IllegalStateException
+        | IllegalArgumentException
+        | UnsupportedOperationException
+        | DateTimeException quotesSecrets) {
+      throw unknownForm(name);
+    }
+  }
+
+  /** Returns the error for an entry that can't be parsed. It has nothing of the content. */
+  public static ExplainedException unknownForm(String name) {
+    return new ExplainedException(
+        "%s is stored in a form that this version of vault-snapshot doesn't know. Use a newer version, or another snapshot."
+            .formatted(Printable.line(name)));
+  }
+}

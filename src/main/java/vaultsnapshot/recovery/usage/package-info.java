@@ -1,7 +1,0 @@
-/**
- * Counts what fills a snapshot. Start reading at {@link vaultsnapshot.recovery.usage.StorageUsage}.
- */
-@NullMarked
-package vaultsnapshot.recovery.usage;
-
-import org.jspecify.annotations.NullMarked;

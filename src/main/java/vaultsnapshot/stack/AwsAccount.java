@@ -1,0 +1,88 @@
+package vaultsnapshot.stack;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
+import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsSettingsError;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+
+/** The Region and the profile of a stack. */
+public record AwsAccount(String region, Optional<String> profile) {
+  /** The setup check answers within two minutes, also if nothing else answers. */
+  private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(3);
+
+  /** As for {@code sam deploy}, the file's settings come before the shell's. */
+  public static AwsAccount of(SamConfig config) throws InvalidInputException {
+    Optional<String> profile = config.setting("profile");
+    Optional<String> region = config.setting("region");
+    return region.isPresent() ? new AwsAccount(region.get(), profile) : ofShell(profile);
+  }
+
+  public static AwsAccount ofShell(Optional<String> profile) throws InvalidInputException {
+    DefaultAwsRegionProviderChain.Builder regions = DefaultAwsRegionProviderChain.builder();
+    profile.ifPresent(regions::profileName);
+    try {
+      return new AwsAccount(regions.build().getRegion().id(), profile);
+    } catch (SdkClientException none) {
+      throw new InvalidInputException(
+          "Settings",
+          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the stack's Region, such as eu-central-1");
+    }
+  }
+
+  /** Returns the options that send the AWS CLI to the same account and Region. */
+  public String cliOptions() {
+    return profile.map(name -> "--profile " + Printable.shellWord(name) + " ").orElse("")
+        + "--region "
+        + Printable.shellWord(region);
+  }
+
+  /**
+   * Sends a request with a client of its own, and explains its failure.
+   *
+   * @param action the permission that the request needs
+   */
+  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
+      T call(B builder, String action, Function<C, T> request) throws ExplainedException {
+    profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
+    builder
+        .region(Region.of(region))
+        .httpClientBuilder(AwsHttpClients.builder().socketTimeout(SOCKET_TIMEOUT));
+    String failed = "%s in %s failed: ".formatted(action, region);
+    try (C client = builder.build()) {
+      return request.apply(client);
+    } catch (AbortedException interrupted) {
+      throw new ExplainedException("Interrupted.", interrupted);
+    } catch (AwsServiceException error) {
+      AwsAnswer answer = new AwsAnswer(error);
+      boolean denied = error.statusCode() == 403 || answer.code().startsWith("AccessDenied");
+      throw new ExplainedException(
+          failed
+              + answer.describe()
+              + (denied ? ". Use current AWS credentials with this permission." : "."),
+          error);
+    } catch (SdkClientException failure) {
+      Optional<String> setting = AwsSettingsError.explain(failure);
+      if (setting.isPresent()) {
+        throw new InvalidInputException("Settings", setting.get());
+      }
+      throw new ExplainedException(
+          failed + Failures.sentence(failure) + " Check the Region, your network and HTTPS_PROXY.",
+          failure);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package vaultsnapshot.stack;
+
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
+import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretResponse;
+import software.amazon.awssdk.services.secretsmanager.model.ResourceNotFoundException;
+import vaultsnapshot.core.config.ClusterSecret;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.Pem;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.SecretStore;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * The secret with the function's login, in Secrets Manager.
+ *
+ * @param id its name or ARN
+ */
+record LoginSecret(AwsAccount account, String id) {
+  /** Secrets Manager stores 65,536 bytes. The rest is for the login. */
+  private static final int MAX_CA_LENGTH = 60_000;
+
+  /** The user's client certificate isn't part of it, because it is a person's own credential. */
+  static Secret content(Login.AppRole login, VaultSettings vault) throws InvalidInputException {
+    return new Secret(
+        Json.of(
+                "role_id",
+                login.roleId(),
+                "secret_id",
+                login.secretId().map(Secret::value),
+                "ca_cert",
+                cas(vault),
+                "tls_server_name",
+                vault.tlsServerName())
+            .toString());
+  }
+
+  static Optional<String> cas(VaultSettings vault) throws InvalidInputException {
+    String pem = vault.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
+    if (pem.length() > MAX_CA_LENGTH) {
+      throw new InvalidInputException(
+          "Settings",
+          "Your %d CAs are too large for a secret. Set VAULT_CACERT to a file with only the cluster's CA"
+              .formatted(vault.caCertificates().size()));
+    }
+    return Optional.of(pem).filter(text -> !text.isEmpty());
+  }
+
+  /** Returns the ARN if the secret exists. */
+  Optional<String> find() throws ExplainedException {
+    Optional<DescribeSecretResponse> found =
+        call(
+            "DescribeSecret",
+            client -> {
+              try {
+                return Optional.of(client.describeSecret(request -> request.secretId(id)));
+              } catch (ResourceNotFoundException missing) {
+                return Optional.empty();
+              }
+            });
+    if (found.map(DescribeSecretResponse::deletedDate).isPresent()) {
+      throw new InvalidInputException(
+          "The AWS secret " + id,
+          "is marked for deletion. Nothing was changed. Run 'aws secretsmanager restore-secret', or 'delete-secret' with --force-delete-without-recovery.");
+    }
+    return found.map(DescribeSecretResponse::arn);
+  }
+
+  /** Returns nothing if the content is no login. */
+  Optional<Login> read() throws ExplainedException {
+    String text =
+        SecretStore.text(
+            call("GetSecretValue", client -> client.getSecretValue(get -> get.secretId(id))));
+    Problems problems = new Problems();
+    return Optional.of(ClusterSecret.read(text, key -> key, problems).login())
+        .filter(_ -> problems.found().isEmpty());
+  }
+
+  /** Returns the ARN. AWS refuses this if the secret exists. */
+  String create(Secret content, String cluster) throws ExplainedException {
+    CreateSecretRequest request =
+        CreateSecretRequest.builder()
+            .name(id)
+            .description("The login for backups of the Vault cluster " + cluster)
+            .secretString(content.value())
+            .build();
+    return call("CreateSecret", client -> client.createSecret(request)).arn();
+  }
+
+  private <T> T call(String action, Function<SecretsManagerClient, T> request)
+      throws ExplainedException {
+    String region = Arn.tryFromString(id).flatMap(Arn::region).orElse(account.region());
+    return new AwsAccount(region, account.profile())
+        .call(SecretsManagerClient.builder(), "secretsmanager:" + action, request);
+  }
+}

@@ -1,0 +1,41 @@
+package vaultsnapshot.stack;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
+import vaultsnapshot.core.config.VaultAddressParser;
+
+/** From where an address can be reached, as far as this machine's DNS shows. */
+public enum Network {
+  PUBLIC,
+  PRIVATE,
+  THIS_MACHINE,
+  ONLY_IPV6;
+
+  public static Network of(URI address) {
+    try {
+      return Stream.of(InetAddress.getAllByName(VaultAddressParser.host(address)))
+          .map(Network::of)
+          .sorted()
+          .findFirst()
+          .orElseThrow();
+    } catch (UnknownHostException internalName) {
+      return PRIVATE;
+    }
+  }
+
+  private static Network of(InetAddress address) {
+    if (address.isLoopbackAddress() || address.isAnyLocalAddress()) {
+      return THIS_MACHINE;
+    } else if (!(address instanceof Inet4Address)) {
+      return ONLY_IPV6;
+    }
+    // VPCs and VPNs also use 100.64.0.0/10.
+    boolean shared = address.getAddress()[0] == 100 && (address.getAddress()[1] & 0xC0) == 64;
+    return shared || address.isSiteLocalAddress() || address.isLinkLocalAddress()
+        ? PRIVATE
+        : PUBLIC;
+  }
+}

@@ -1,0 +1,211 @@
+package vaultsnapshot.stack;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.Toml.Token;
+
+/** The settings of one stack in {@code samconfig.toml}. SAM calls them an environment. */
+public final class SamConfig {
+  public static final String DEFAULT = "default";
+  static final String SECRET = "CredentialsSecretArn";
+
+  private static final int MAX_BYTES = 1_000_000;
+  private static final String OVERRIDES = "parameter_overrides";
+
+  /** SAM reads {@code Name=value} and {@code ParameterKey=Name,ParameterValue=value}. */
+  private static final Pattern PARAMETER =
+      Pattern.compile(
+          "(?<!\\S)(?:ParameterKey=)?[\"']?(\\w++)[\"']?(?:,ParameterValue)?=(\"(?:\\\\.|[^\"\\\\])*+\"|'[^']*+'|(?:\\\\.|[^\\s\"\\\\])*+)");
+
+  private final Path file;
+  private final Toml toml;
+  private final String environment;
+
+  SamConfig(Path file, Toml toml, String environment) {
+    this.file = file;
+    this.toml = toml;
+    this.environment = environment;
+  }
+
+  /** Reads the file, and returns its default environment. */
+  public static SamConfig read(Path file) throws IOException {
+    String name = file.toString();
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      throw new InvalidInputException(
+          name,
+          "can't be read. Run this command in the folder with template.yaml and samconfig.toml.");
+    }
+    String text =
+        Files.size(file) > MAX_BYTES ? "\0" : TextDecoder.decode(Files.readAllBytes(file));
+    if (text.contains("\0") || text.contains("\uFFFD")) {
+      throw new InvalidInputException(name, "must be a text in UTF-8, of at most 1 MB.");
+    }
+    return new SamConfig(file, new Toml(name, text), DEFAULT);
+  }
+
+  public Path file() {
+    return file;
+  }
+
+  public String environment() {
+    return environment;
+  }
+
+  public SamConfig in(String other) {
+    return new SamConfig(file, toml, other);
+  }
+
+  String text() {
+    return toml.text();
+  }
+
+  /** Returns the environments that belong to a cluster. */
+  List<SamConfig> used() throws InvalidInputException {
+    List<SamConfig> used = new ArrayList<>();
+    for (String name : toml.topTables()) {
+      if (in(name).isUsed()) {
+        used.add(in(name));
+      }
+    }
+    return used;
+  }
+
+  /** Returns false if the environment is missing, or still has the example's secret. */
+  boolean isUsed() throws InvalidInputException {
+    return !parameters().getOrDefault(SECRET, "").matches("|.*:123456789012:secret:.*-AbCdEf");
+  }
+
+  /** Returns a setting of {@code sam deploy}, such as {@code region}. */
+  public Optional<String> setting(String key) {
+    return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
+  }
+
+  private Optional<List<Token>> value(String key) {
+    return toml.value(path("deploy", key)).or(() -> toml.value(path("global", key)));
+  }
+
+  private List<String> path(String command, String key) {
+    return List.of(environment, command, "parameters", key);
+  }
+
+  /** Returns the template's parameters. As in SAM, the last value of a name counts. */
+  Map<String, String> parameters() throws InvalidInputException {
+    Map<String, String> all = new HashMap<>();
+    for (Token string : overrides()) {
+      PARAMETER
+          .matcher(string.text())
+          .results()
+          .forEach(found ->
+              all.put(found.group(1), found.group(2).replaceAll("^([\"'])(.*)\\1$", "$2")));
+    }
+    return all;
+  }
+
+  private List<Token> overrides() throws InvalidInputException {
+    List<Token> tokens = value(OVERRIDES).orElse(List.of());
+    for (Token token : tokens) {
+      if (!"s[,]".contains(token.kind()) || token.text().startsWith("file://")) {
+        throw toml.invalid(token.start(), "must list the parameters as \"Name=value\"");
+      }
+    }
+    return tokens.stream().filter(token -> token.kind().equals("s")).toList();
+  }
+
+  /** Adds a setting for all commands of SAM, unless it has a value. */
+  SamConfig withSetting(String key, String text) throws InvalidInputException {
+    if (setting(key).isPresent()) {
+      return this;
+    }
+    Optional<List<Token>> empty = value(key);
+    return empty.isPresent()
+        ? replace(empty.get().getFirst(), text)
+        : with(toml.add(path("global", key), Toml.quote(text)));
+  }
+
+  /** Sets a parameter, whose value has no blanks and no double quotes. */
+  SamConfig withParameter(String name, String value) throws InvalidInputException {
+    if (value.equals(parameters().get(name))) {
+      return this;
+    }
+    for (Token string : overrides().reversed()) {
+      String text = string.text();
+      for (MatchResult found : PARAMETER.matcher(text).results().toList().reversed()) {
+        if (found.group(1).equals(name)) {
+          return replace(
+              string, text.substring(0, found.start(2)) + value + text.substring(found.end(2)));
+        }
+      }
+    }
+    return value(OVERRIDES).isPresent()
+        ? append(name, value)
+        : withDeployTable().append(name, value);
+  }
+
+  private SamConfig append(String name, String value) throws InvalidInputException {
+    List<Token> tokens = value(OVERRIDES).orElseThrow();
+    Token last = tokens.getLast();
+    if (tokens.size() == 1) {
+      // SAM reads only one of the two forms in a string.
+      return replace(
+          last,
+          last.text()
+              + (last.text().contains("ParameterKey=")
+                  ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
+                  : " %s=%s".formatted(name, value)));
+    }
+    Token before = tokens.get(tokens.size() - 2);
+    String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
+    String comma = "[,".contains(before.kind()) ? "" : ",";
+    String comments = text().substring(before.end(), last.start());
+    return with(
+        toml.replace(/* start= */ before.end(), /* end= */ last.start(), comma + comments + line));
+  }
+
+  /** A new cluster is deployed like the first one. */
+  private SamConfig withDeployTable() throws InvalidInputException {
+    Toml changed = toml.add(path("deploy", OVERRIDES), "[" + toml.lineBreak() + "]");
+    for (String key : List.of("capabilities", "resolve_s3", "template_file")) {
+      Optional<List<Token>> first = in(DEFAULT).value(key);
+      if (first.isPresent() && value(key).isEmpty()) {
+        changed =
+            changed.add(
+                path("deploy", key),
+                text().substring(first.get().getFirst().start(), first.get().getLast().end()));
+      }
+    }
+    return with(changed);
+  }
+
+  private SamConfig replace(Token string, String text) throws InvalidInputException {
+    return with(toml.replace(string.start(), string.end(), Toml.quote(text)));
+  }
+
+  private SamConfig with(Toml changed) {
+    return new SamConfig(file, changed, environment);
+  }
+
+  /** Replaces the file in one step, so that a full disk can't leave half of it. */
+  void write() throws IOException {
+    Path target = file.toRealPath();
+    Path copy =
+        target.resolveSibling(target.getFileName() + ".new-" + ProcessHandle.current().pid());
+    try {
+      Files.copy(target, copy, StandardCopyOption.COPY_ATTRIBUTES);
+      Files.writeString(copy, text());
+      Files.move(copy, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(copy);
+    }
+  }
+}

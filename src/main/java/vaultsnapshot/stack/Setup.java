@@ -1,0 +1,241 @@
+package vaultsnapshot.stack;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.stack.SetupPlan.Part;
+
+/**
+ * Creates the function's login, and writes the stack's values into {@code samconfig.toml}. It only
+ * creates what is missing, so a run that failed can be repeated.
+ *
+ * @param vault how the user reaches the cluster
+ */
+public record Setup(VaultSession admin, VaultSettings vault) {
+  /** The template's limit for VaultAddr. */
+  private static final int MAX_ADDRESSES_LENGTH = 1_000;
+
+  /** Compares the request with Vault, AWS and the file. Changes nothing. */
+  public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
+    SamConfig config = request.readConfig();
+    AwsAccount account = AwsAccount.of(config);
+    Optional<String> secret = findSecret(config, account);
+    Map<String, String> present = config.parameters();
+    Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
+    // The addresses of a cluster that is set up can differ from the user's on purpose. Only
+    // its stored login shows that both mean the same cluster.
+    boolean keepsAddresses =
+        config.isUsed() && secret.isPresent() && present.containsKey("VaultAddr");
+    wanted.put("VaultAddr", keepsAddresses ? present.get("VaultAddr") : functionAddresses());
+    wanted.putAll(request.parameters());
+    boolean hasTopic = !present.getOrDefault("AlarmTopicArn", "").isEmpty();
+    if (!wanted.containsKey("AlarmEmail")
+        && present.getOrDefault("AlarmEmail", "").matches("|you@example\\.com")
+        && !config.isUsed()) {
+      if (!hasTopic) {
+        throw new InvalidInputException(
+            "--email", "is missing. Without an address, you get no alarm when backups stop.");
+      }
+      wanted.put("AlarmEmail", "\"\"");
+    }
+    List<URI> addresses = parse(wanted.getOrDefault("VaultAddr", ""));
+
+    SnapshotRole role = new SnapshotRole(admin, request.role());
+    Set<Part> missing = role.findMissing();
+    if (secret.isEmpty()) {
+      missing.add(Part.SECRET);
+      LoginSecret.cas(vault);
+    } else {
+      Optional<Login> login = new LoginSecret(account, secret.get()).read();
+      if (missing.contains(Part.ROLE) || login.isEmpty() || !role.accepts(login.get())) {
+        throw new InvalidInputException(
+            "The AWS secret " + secret.get(),
+            "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are right and nothing else needs the secret, delete it with --force-delete-without-recovery, and run setup and sam deploy again."
+                .formatted(request.role()));
+      }
+      wanted.put(SamConfig.SECRET, secret.get());
+    }
+    role.requirePermissions(missing);
+    wanted.entrySet().removeIf(value -> value.getValue().equals(present.get(value.getKey())));
+
+    SetupPlan plan =
+        new SetupPlan(
+            request,
+            config,
+            account,
+            missing,
+            secret,
+            wanted,
+            addresses,
+            keepsAddresses ? List.of() : findNodes(),
+            config.isUsed() ? Map.of() : findShared(config, addresses),
+            wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty());
+    // Problems of the file must show before anything is created.
+    Path file = request.file().toRealPath();
+    if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
+        && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling("")))) {
+      throw new InvalidInputException(
+          file.toString(), "can't be replaced. Check its permissions, and those of its folder.");
+    }
+    return plan;
+  }
+
+  private String functionAddresses() throws InvalidInputException {
+    String addresses = SetupPlan.join(vault.addresses());
+    if (addresses.contains("http://") || addresses.length() > MAX_ADDRESSES_LENGTH) {
+      throw new InvalidInputException(
+          "Settings",
+          "The function needs https addresses in VAULT_ADDR, of at most 1,000 characters together");
+    }
+    return addresses;
+  }
+
+  private static Optional<String> findSecret(SamConfig config, AwsAccount account)
+      throws IOException {
+    Optional<String> named =
+        config.isUsed()
+            ? new LoginSecret(account, config.parameters().getOrDefault(SamConfig.SECRET, ""))
+                .find()
+            : Optional.empty();
+    return named.isPresent() ? named : new LoginSecret(account, SetupRequest.stack(config)).find();
+  }
+
+  private static Map<URI, String> findShared(SamConfig config, List<URI> addresses)
+      throws InvalidInputException {
+    Map<URI, String> shared = new TreeMap<>();
+    for (SamConfig other : config.used()) {
+      parse(other.parameters().getOrDefault("VaultAddr", "")).stream()
+          .filter(addresses::contains)
+          .forEach(address -> shared.put(address, other.environment()));
+    }
+    return shared;
+  }
+
+  /** Returns the nodes' own addresses that a function can use. Vault lists them since 1.10. */
+  private List<URI> findNodes() throws IOException, InterruptedException {
+    boolean local = VaultAddressParser.isLoopback(vault.addresses().getFirst());
+    List<URI> nodes =
+        admin.read(VaultOperation.NODES).stream()
+            .flatMap(status -> Json.objects(status, "nodes").stream())
+            .flatMap(node -> parse(Json.text(node, "api_address").orElse("")).stream())
+            .filter(node -> node.getScheme().equals("https") && !vault.addresses().contains(node))
+            .filter(node ->
+                !node.toString().contains("[") && (local || !VaultAddressParser.isLoopback(node)))
+            .distinct()
+            .sorted()
+            .toList();
+    String all = SetupPlan.join(Stream.concat(vault.addresses().stream(), nodes.stream()).toList());
+    return all.length() > MAX_ADDRESSES_LENGTH ? List.of() : nodes;
+  }
+
+  private static List<URI> parse(String addresses) {
+    return VaultAddressParser.read(
+        new Environment(Map.of("VAULT_ADDR", addresses), new Problems()));
+  }
+
+  private static SamConfig edit(SetupPlan plan, String secretArn) throws InvalidInputException {
+    SamConfig config = plan.config();
+    if (!config.isUsed()) {
+      // SAM doesn't read AWS_REGION, so it could deploy far from the secret.
+      config =
+          config
+              .withSetting("stack_name", plan.stack())
+              .withSetting("region", plan.account().region());
+    }
+    for (Map.Entry<String, String> value : plan.parameters().entrySet()) {
+      config = config.withParameter(value.getKey(), value.getValue());
+    }
+    return config.withParameter(SamConfig.SECRET, secretArn);
+  }
+
+  /** Does the plan, and returns the secret's ARN. */
+  public String write(SetupPlan plan) throws IOException, InterruptedException {
+    // The user may have answered late, and Vault replaces a policy or role without a warning.
+    SetupPlan now = plan(plan.request());
+    if (!now.missing().equals(plan.missing())
+        || !now.secretArn().equals(plan.secretArn())
+        || !now.config().text().equals(plan.config().text())) {
+      throw new ExplainedException(
+          "Vault, the AWS secret or %s has changed since the plan. Nothing was changed. Run the command again."
+              .formatted(plan.request().file()));
+    }
+    try {
+      SnapshotRole role = new SnapshotRole(admin, plan.request().role());
+      role.create(plan.missing());
+      String arn = plan.secretArn().isPresent() ? plan.secretArn().get() : storeLogin(plan, role);
+      SamConfig edited = edit(plan, arn);
+      if (!edited.text().equals(plan.config().text())) {
+        edited.write();
+      }
+      return arn;
+    } catch (IOException failure) {
+      throw new ExplainedException(
+          Failures.sentence(failure)
+              + " The setup isn't complete. You can run the command again: it keeps what it has created.",
+          failure);
+    }
+  }
+
+  private String storeLogin(SetupPlan plan, SnapshotRole role)
+      throws IOException, InterruptedException {
+    Login.AppRole login = role.newLogin();
+    boolean sent = false;
+    try {
+      tryLogin(login);
+      sent = true;
+      return new LoginSecret(plan.account(), plan.stack())
+          .create(LoginSecret.content(login, vault), plan.request().cluster());
+    } catch (IOException failure) {
+      // Without a clear refusal, AWS may have stored the login. Then the next run needs it.
+      if (!sent
+          || (failure.getCause() instanceof AwsServiceException error
+              && error.statusCode() < 500)) {
+        try {
+          role.destroy(login);
+        } catch (IOException stays) {
+          // It does no harm, because it was stored nowhere.
+          failure.addSuppressed(stays);
+        }
+      }
+      throw failure;
+    }
+  }
+
+  private void tryLogin(Login login) throws IOException, InterruptedException {
+    VaultSession session = admin.vault().login(admin.node(), login);
+    List<String> capabilities;
+    RevocationResult revocation;
+    try {
+      capabilities = session.capabilities("sys/storage/raft/snapshot");
+    } finally {
+      revocation = session.end();
+    }
+    if (revocation instanceof RevocationResult.Failed failed) {
+      throw new ExplainedException(failed.reason());
+    } else if (!capabilities.contains("read")) {
+      throw new ExplainedException(
+          "The new login may not read snapshots. It has the capabilities " + capabilities + ".");
+    }
+  }
+}

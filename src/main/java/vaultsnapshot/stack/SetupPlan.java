@@ -1,0 +1,64 @@
+package vaultsnapshot.stack;
+
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What {@link Setup} will do. It contains no secret.
+ *
+ * @param config the file as it is now
+ * @param missing the parts to create; the others are there, with the right content
+ * @param secretArn empty if the secret is missing
+ * @param parameters the template's values that change, without the ARN of a new secret
+ * @param addresses those that the function will use
+ * @param nodes more addresses that the user can choose
+ * @param shared the addresses of a new stack that another environment has too, with its name
+ * @param hasSubnets whether the function will run in subnets
+ */
+public record SetupPlan(
+    SetupRequest request,
+    SamConfig config,
+    AwsAccount account,
+    Set<Part> missing,
+    Optional<String> secretArn,
+    Map<String, String> parameters,
+    List<URI> addresses,
+    List<URI> nodes,
+    Map<URI, String> shared,
+    boolean hasSubnets) {
+  /** The parts of the function's login. */
+  public enum Part {
+    POLICY,
+    LOGIN_METHOD,
+    ROLE,
+    SECRET
+  }
+
+  /** Returns the name of the stack, which is also that of a new secret. */
+  public String stack() {
+    return SetupRequest.stack(config);
+  }
+
+  public boolean changesNothing() {
+    return missing.isEmpty() && parameters.isEmpty();
+  }
+
+  /** Returns the same plan with the addresses of the nodes after the others. */
+  public SetupPlan withNodes() {
+    List<URI> all = Stream.concat(addresses.stream(), nodes.stream()).toList();
+    Map<String, String> changed = new LinkedHashMap<>(parameters);
+    changed.put("VaultAddr", join(all));
+    return new SetupPlan(
+        request, config, account, missing, secretArn, changed, all, List.of(), shared, hasSubnets);
+  }
+
+  public static String join(List<URI> addresses) {
+    return addresses.stream().map(URI::toString).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,58 @@
+package vaultsnapshot.stack;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * What the user wants to set up.
+ *
+ * @param role the name of the AppRole and of its policy
+ * @param parameters more values for the template
+ */
+public record SetupRequest(
+    String cluster,
+    String role,
+    Path file,
+    Optional<String> environment,
+    Map<String, String> parameters) {
+  /** Reads the file, and returns the cluster's environment. It is never that of another cluster. */
+  SamConfig readConfig() throws IOException {
+    SamConfig first = SamConfig.read(file);
+    List<String> own = new ArrayList<>();
+    for (SamConfig used : first.used()) {
+      if (cluster.equals(used.parameters().get("ClusterName"))) {
+        own.add(used.environment());
+      }
+    }
+    if (environment.isEmpty() && own.size() > 1) {
+      throw new InvalidInputException(
+          file.toString(),
+          "the environments %s have this cluster name. Choose one with --config-env."
+              .formatted(own));
+    }
+    String fresh = first.isUsed() ? cluster.replace('.', '-') : SamConfig.DEFAULT;
+    SamConfig config = first.in(environment.orElse(own.isEmpty() ? fresh : own.getFirst()));
+    boolean taken = config.isUsed() && !own.contains(config.environment());
+    for (SamConfig other : first.used()) {
+      taken |= !config.isUsed() && stack(other).equals(stack(config));
+    }
+    if (taken) {
+      throw new InvalidInputException(
+          file.toString(),
+          "the environment %s or its stack %s belongs to another cluster, whose backups would stop. Choose a new name with --config-env."
+              .formatted(config.environment(), stack(config)));
+    }
+    return config;
+  }
+
+  static String stack(SamConfig config) {
+    String suffix =
+        config.environment().equals(SamConfig.DEFAULT) ? "" : "-" + config.environment();
+    return config.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));
+  }
+}

@@ -1,0 +1,394 @@
+package vaultsnapshot.cli.inspect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.support.damage.Incident;
+import vaultsnapshot.support.everything.Everything;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Compares the snapshots of a cluster with one of everything. It works until 13:00, gets a random
+ * half of all damages until 14:00, and the others until 15:00. To try another order, set the system
+ * property {@code seed}.
+ */
+@Tag("both-products")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class DiffIT {
+  private static final long SEED = Long.getLong("seed", 1);
+  private static final String BUCKET = "diff";
+
+  @TempDir private static Path folder;
+  private static PostgresServer database;
+  private static LocalCluster cluster;
+  private static BaoApi admin;
+  private static List<String> keys;
+  private static List<String> firstHalf;
+  private static List<String> secondHalf;
+
+  @BeforeAll
+  static void damage() {
+    database = PostgresServer.start();
+    cluster =
+        LocalCluster.start(
+            1, configuration -> configuration.addProperty("raw_storage_endpoint", true));
+    admin = cluster.admin();
+    keys = cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+    cluster.ca().writePem(folder.resolve("ca.pem"));
+    LocalAws.shared().createBucket(BUCKET);
+    Everything.create(admin, database);
+    Incident incident = Incident.prepare(admin, SEED);
+    store("12");
+    incident.ordinaryWork();
+    store("13");
+    firstHalf = incident.damage(incident.remaining() / 2);
+    incident.ordinaryWork();
+    store("14");
+    secondHalf = incident.damage(incident.remaining());
+    incident.ordinaryWork();
+    store("15");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+    database.close();
+  }
+
+  @Test
+  void ordinaryWorkIsNoChange() {
+    Result result = diff("12.snap", "13.snap");
+
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err().lines().skip(2))
+        .singleElement()
+        .asString()
+        .startsWith("0 added, 0 changed, 0 deleted. Not shown: ")
+        .contains("tokens", "leases", "certificates", "cubbyholes", "lockouts", "secret IDs");
+  }
+
+  @Test
+  void eachDamageIsNamedAndNothingElse() {
+    assertThat(lines(diff("2025-12-24T13:00Z", "2025-12-24T14:00Z")))
+        .containsExactlyInAnyOrderElementsOf(firstHalf);
+    assertThat(lines(diff("14.snap", "newest"))).containsExactlyInAnyOrderElementsOf(secondHalf);
+  }
+
+  /** The jar has only a part of the library that decompresses groups. */
+  @Test
+  void packagedCommandReadsGroups() {
+    Result result =
+        new CommandLineProcess(folder, Map.of()).answer(keys, "diff", "13.snap", "15.snap");
+
+    assertThat(lines(result)).as(result.err()).contains("~ identity/group/name/dev members -grace");
+  }
+
+  @Test
+  void runningClusterIsComparedAndNothingIsStored() {
+    assertThat(lines(diff("13.snap"))).containsExactlyInAnyOrderElementsOf(allDamages());
+    assertThat(LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount())
+        .isEqualTo(4);
+  }
+
+  @Test
+  void outputContainsNoSecret() throws IOException {
+    Set<String> secrets = new HashSet<>(keys);
+    secrets.add(Incident.CANARY);
+    collectSecrets("13.snap", secrets);
+    collectSecrets("15.snap", secrets);
+    assertThat(secrets).hasSizeGreaterThan(100);
+
+    for (Result result :
+        List.of(
+            diff("12.snap", "15.snap"),
+            diff("12.snap", "15.snap", "--json"),
+            diff("15.snap", "12.snap", "--json"))) {
+      assertThat(result.out()).contains("auth/approle/role/mailer");
+      assertThat(result.out() + result.err()).doesNotContain(secrets);
+    }
+  }
+
+  @Test
+  void jsonHasTheSameChanges() {
+    JsonObject json = Json.object(diff("13.snap", "15.snap", "--json").out()).orElseThrow();
+
+    assertThat(Json.objects(json, "changes"))
+        .hasSameSizeAs(allDamages())
+        .filteredOn(change -> change.get("path").getAsString().equals("auth/approle/role/web"))
+        .singleElement()
+        .asString()
+        .contains(
+            "\"kind\":\"changed\"",
+            "\"removed\":[\"app-web\"],\"added\":[\"default\"]",
+            "\"from\":\"1h\",\"to\":\"1m\"");
+    assertThat(json.get("deleted").getAsLong()).isEqualTo(count(allDamages(), "-"));
+  }
+
+  @Test
+  void pathSelectsAnItemOrFolder() {
+    assertThat(linesAt("auth/approle/role/")).hasSize(5);
+    assertThat(diff("13.snap", "15.snap", "--path", "/kv2/victim/new").out())
+        .matches("~ kv2/victim/new  version 1 -> 2, at [-\\dT]*\\d\\d:\\d\\d:\\d\\dZ?\n");
+    assertThat(linesAt("database")).anyMatch(line -> line.contains("sys/mounts/database/tune"));
+    assertThat(linesAt("totp")).containsExactly("- totp/ engine with 2 entries");
+    assertThat(linesAt("totp/keys/phone")).containsExactly("- totp/keys/phone");
+    assertThat(linesAt("totp/keys/never")).isEmpty();
+
+    Result partOfName = diff("13.snap", "15.snap", "--path", "kv2/victim/ne");
+    assertThat(partOfName.out()).isEmpty();
+    assertThat(partOfName.err())
+        .contains(allDamages().size() + " changes at other paths", "or it doesn't exist");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void pathsStartInTheSelectedNamespace() {
+    Result result = run(Map.of("VAULT_NAMESPACE", "team/child"), keys, "13.snap", "15.snap");
+    assertThat(lines(result))
+        .contains("- auth/approle/role/mailer with 2 secret IDs")
+        .hasSameSizeAs(allDamages().stream().filter(line -> line.contains("team/child/")).toList());
+
+    Result mistyped = run(Map.of("VAULT_NAMESPACE", "teem"), keys, "13.snap", "15.snap");
+    assertThat(mistyped.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(mistyped.err()).contains("has no namespace 'teem'");
+  }
+
+  @Test
+  void historyHasALineForEachInterval() {
+    Result result = diff("--since", "2025-12-24T12:30Z");
+
+    assertThat(lines(result))
+        .containsExactly(
+            "UNTIL ADDED CHANGED DELETED",
+            "2025-12-24T13:00:00Z 0 0 0",
+            row("14", firstHalf),
+            row("15", secondHalf));
+    assertThat(result.err())
+        .startsWith("Downloading 4 snapshots (")
+        .contains("snapshot 4 of 4", "vault-snapshot diff s3://diff/prod/2025");
+
+    String line = "~ kv2/victim/new version 1 -> 2";
+    assertThat(lines(diff("--since", "2025-12-24T14:00Z", "--path", "kv2/victim/new")))
+        .hasSize(3)
+        .contains(row(firstHalf.contains(line) ? "14" : "15", List.of(line)) + " " + line);
+    JsonObject json = Json.object(diff("--since", "2025-12-24T15:00Z", "--json").out()).get();
+    assertThat(Json.objects(json, "intervals"))
+        .singleElement()
+        .satisfies(one -> assertThat(Json.objects(one, "changes")).hasSameSizeAs(secondHalf));
+  }
+
+  @Test
+  void historyGoesOnAfterADamagedSnapshot() throws IOException {
+    byte[] whole = Files.readAllBytes(folder.resolve("14.snap"));
+    put("damaged", "13", RequestBody.fromFile(folder.resolve("13.snap")));
+    put("damaged", "14", RequestBody.fromBytes(Arrays.copyOf(whole, whole.length / 2)));
+    put("damaged", "15", RequestBody.fromFile(folder.resolve("15.snap")));
+
+    Result result = run(Map.of("CLUSTER_NAME", "damaged"), keys, "--since", "2025-12-24");
+
+    LocalAws.shared()
+        .s3()
+        .listObjectsV2(list -> list.bucket(BUCKET).prefix("damaged/"))
+        .contents()
+        .forEach(object ->
+            LocalAws.shared().s3().deleteObject(it -> it.bucket(BUCKET).key(object.key())));
+    assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.DAMAGED);
+    assertThat(result.err()).contains("Left out: damaged/20251224T140000Z.snap");
+    assertThat(lines(result)).hasSize(2).contains(row("15", allDamages()));
+  }
+
+  /** No request of the API leaves such a state. It changes the cluster, so it comes late. */
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void recordsThatVanishAloneAreShown() {
+    String kv = "sys/raw/logical/" + uuid("upgraded") + "/";
+    kv += admin.list(kv).getFirst();
+    String version = kv + "versions/" + admin.list(kv + "versions/").getFirst();
+    admin.delete(version + admin.list(version).getFirst());
+    admin.delete(kv + "salt");
+    admin.delete("sys/raw/logical/" + uuid("transit") + "/archive/hmac");
+    admin.put("sys/raw/logical/" + uuid("pki") + "/role/odd", Json.of("value", Incident.CANARY));
+    admin.put("sys/raw/logical/no-engine/a", Json.of("value", Incident.CANARY));
+    admin.put("sys/raw/core/news", Json.of("value", Incident.CANARY));
+
+    Result result = diff("15.snap");
+
+    assertThat(lines(result).stream().map(line -> line.replaceAll("/[-0-9a-f/]{36,}", "/*/")))
+        .containsExactly(
+            "+ pki/role/odd record in the storage",
+            "+ sys/raw/logical/no-engine/a record in the storage",
+            "~ transit/keys/hmac archive",
+            "- upgraded/*/salt record in the storage",
+            "- upgraded/*/versions/*/ record in the storage");
+    assertThat(result.err()).contains("These records of the cluster itself differ: core/news\n");
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void rotationAndRekeyAreNotesAndNeedOnlyTheNewKeys() {
+    admin.snapshot(folder.resolve("old-keys.snap"));
+    admin.post("sys/rotate");
+    Result rotated = diff("old-keys.snap");
+    assertThat(rotated.out()).isEmpty();
+    assertThat(rotated.err())
+        .contains("key was rotated")
+        .doesNotContain("rekeyed", "records of the");
+
+    List<String> newKeys = rekey();
+    admin.snapshot(folder.resolve("new-keys.snap"));
+    for (Result result :
+        List.of(
+            run(Map.of(), newKeys, "old-keys.snap"),
+            run(Map.of(), newKeys, "old-keys.snap", "new-keys.snap"))) {
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(result.out()).isEmpty();
+      assertThat(result.err()).contains("was rekeyed", "key was rotated");
+    }
+  }
+
+  private static List<String> rekey() {
+    String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
+    JsonObject answer =
+        content(admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)));
+    for (String key : keys) {
+      answer =
+          content(admin.post(path + "update", Json.of("key", key, "nonce", answer.get("nonce"))));
+    }
+    return Json.texts(answer, "keys_base64");
+  }
+
+  private static JsonObject content(BaoAnswer answer) {
+    return Json.object(answer.body(), "data").orElse(answer.body());
+  }
+
+  /** Adds the long texts and numbers of all fields whose names sound like a secret. */
+  private static void collectSecrets(String file, Set<String> secrets) throws IOException {
+    SealedSnapshot sealed = new SealedSnapshot(() -> Files.newInputStream(folder.resolve(file)));
+    try (OpenSnapshot snapshot =
+            sealed.unseal(keys.stream().map(Base64.getDecoder()::decode).toList());
+        EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      while (reader.next("")) {
+        if (Keyring.isEncrypted(reader.value()) && !reader.key().equals("core/keyring")) {
+          byte[] content = snapshot.keyring().decrypt(reader.key(), reader.value());
+          Json.object(new String(content, StandardCharsets.UTF_8))
+              .ifPresent(json -> collectSecrets("", json, secrets));
+        }
+      }
+    }
+  }
+
+  private static void collectSecrets(String name, JsonElement value, Set<String> secrets) {
+    switch (value) {
+      case JsonObject object ->
+          object.asMap().forEach((field, member) -> collectSecrets(field, member, secrets));
+      case JsonArray array -> array.forEach(member -> collectSecrets(name, member, secrets));
+      case JsonPrimitive single
+          when single.getAsString().length() >= 12
+              && name.matches("(?i).*(key|secret|password|hash|token|role_id|hmac)|(ec_)?[dpq]") ->
+          secrets.add(single.getAsString());
+      default -> {
+        // No secret.
+      }
+    }
+  }
+
+  private static String uuid(String engine) {
+    return admin.get("sys/mounts/" + engine).data().get("uuid").getAsString();
+  }
+
+  private static void store(String hour) {
+    put("prod", hour, RequestBody.fromFile(admin.snapshot(folder.resolve(hour + ".snap"))));
+  }
+
+  private static void put(String clusterName, String hour, RequestBody snapshot) {
+    String key = "%s/20251224T%s0000Z.snap".formatted(clusterName, hour);
+    LocalAws.shared().s3().putObject(object -> object.bucket(BUCKET).key(key), snapshot);
+  }
+
+  private static List<String> allDamages() {
+    return Stream.concat(firstHalf.stream(), secondHalf.stream()).toList();
+  }
+
+  private static String row(String hour, List<String> lines) {
+    return "2025-12-24T%s:00:00Z %d %d %d"
+        .formatted(hour, count(lines, "+"), count(lines, "~"), count(lines, "-"));
+  }
+
+  private static long count(List<String> lines, String sign) {
+    return lines.stream().filter(line -> line.startsWith(sign)).count();
+  }
+
+  private static List<String> linesAt(String path) {
+    return lines(diff("13.snap", "15.snap", "--path", path));
+  }
+
+  /** Returns the output with single blanks and without the times of KV secrets. */
+  private static List<String> lines(Result result) {
+    return result
+        .out()
+        .lines()
+        .map(line -> line.replaceAll(" +", " ").replaceFirst(",? at [-\\dT:Z]+$", ""))
+        .toList();
+  }
+
+  /** Standard input has the keys only once. */
+  private static Result diff(String... arguments) {
+    Result result = run(Map.of(), keys, arguments);
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return result;
+  }
+
+  private static Result run(Map<String, String> more, List<String> input, String... arguments) {
+    Map<String, String> variables = new HashMap<>();
+    variables.put("VAULT_ADDR", cluster.vaultAddress());
+    variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
+    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    variables.put("SNAPSHOT_BUCKET", BUCKET);
+    variables.put("CLUSTER_NAME", "prod");
+    variables.putAll(more);
+    List<String> all = new ArrayList<>(List.of("diff"));
+    Stream.of(arguments)
+        .map(word -> word.endsWith(".snap") ? folder.resolve(word).toString() : word)
+        .forEach(all::add);
+    return new CommandRunner(variables).answer(input, all.toArray(String[]::new));
+  }
+}

@@ -1,0 +1,413 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.cli.WritingClient;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.support.damage.Incident;
+import vaultsnapshot.support.everything.Everything;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * Passes the lines of {@code diff} to {@code recover}, after all damages of an {@link Incident} in
+ * a random order. To try another order, set the system property {@code seed}.
+ */
+@Tag("both-products")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class RecoverDamageIT {
+  @TempDir private static Path folder;
+  private static PostgresServer database;
+  private static LocalCluster cluster;
+  private static BaoApi admin;
+  private static List<String> namespaces;
+
+  @BeforeAll
+  static void damage() {
+    database = PostgresServer.start();
+    cluster = LocalCluster.start(3);
+    admin = cluster.admin();
+    namespaces = Product.chosen() == Product.VAULT ? List.of("") : List.of("", "team/child/");
+    cluster.ca().writePem(folder.resolve("ca.pem"));
+    Everything.create(admin, database);
+    Incident incident = Incident.prepare(admin, Long.getLong("seed", 1));
+    new BaoSetup(admin).kv("busy");
+    admin.post(
+        "auth/approle/role/mailer/custom-secret-id",
+        Json.of("secret_id", "used-once", "num_uses", 1));
+    admin.post(
+        "identity/group/name/parent", Json.of("member_group_ids", List.of(id("group", "old"))));
+    admin.post(
+        "identity/entity-alias",
+        Json.of(
+            "name",
+            "judy",
+            "canonical_id",
+            id("entity", "dave"),
+            "mount_accessor",
+            admin.get("sys/auth/userpass").data().get("accessor")));
+    admin.snapshot(folder.resolve("before.snap"));
+    incident.damage(incident.remaining());
+    // This locks out the role web.
+    incident.ordinaryWork();
+    admin.post("auth/userpass/login/judy", Json.of("password", "CANARY-1"));
+    admin.post(
+        "auth/jwt/config",
+        Json.of(
+            "jwt_validation_pubkeys",
+            admin.get("auth/jwt/config").data().get("jwt_validation_pubkeys"),
+            "bound_issuer",
+            "other"));
+    admin.post(
+        "sys/auth/userpass/tune",
+        Json.of(
+            "token_type",
+            "batch",
+            "listing_visibility",
+            "unauth",
+            "audit_non_hmac_request_keys",
+            "a",
+            "default_lease_ttl",
+            "system",
+            "user_lockout_config",
+            Json.of("lockout_threshold", "9")));
+    admin.delete("database/static-roles/fixed");
+    admin.delete("identity/group/name/outside");
+    admin.post("sys/quotas/config", Json.of("rate_limit_exempt_paths", List.of("sys/health")));
+    admin.post("pki/config/acme", Json.of("dns_resolver", "127.0.0.1:53"));
+    admin.post("database/config/postgresql", Json.of("allowed_roles", "none"));
+    admin.post("database/rotate-root/postgresql");
+    // Apps keep trying, through a load balancer.
+    for (LocalNode node : cluster.nodes()) {
+      for (int i = 0; i < 7; i++) {
+        logsIn(node.api(), "mailer", 0);
+        logsIn(node.api(), "web", 9);
+        node.api()
+            .call("POST", "auth/userpass/login/ivan", Optional.of(Json.of("password", "CANARY-1")));
+      }
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+    database.close();
+  }
+
+  @Test
+  @Order(1)
+  void withoutOverwriteOnlyMissingItemsArePlanned() {
+    Result plan =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--dry-run",
+            "auth/approle/",
+            "auth/userpass/users/judy",
+            "auth/approle/salt",
+            "sys/audit/file");
+    assertThat(plan.out())
+        .containsSubsequence(
+            "Missing in Vault: 1\n  auth/approle/role/mailer: with its secret IDs (3)",
+            "[pause]\n",
+            "add --overwrite: 1\n  auth/approle/role/web");
+    assertThat(plan.err())
+        .contains(
+            "Not recovered: 3",
+            "judy\n    It has another value",
+            "It is a salt",
+            "An audit device");
+  }
+
+  @Test
+  @Order(2)
+  void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() throws IOException {
+    Files.writeString(folder.resolve("undo.txt"), run("diff", "before.snap").out());
+    Result result;
+    try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
+      result =
+          run(
+              "recover",
+              "--snapshot",
+              "before.snap",
+              "--overwrite",
+              "--paths",
+              "undo.txt",
+              "--confirm",
+              "127.0.0.1");
+      client.assertNothingIsLost(admin);
+    }
+
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    assertThat(result.out())
+        .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
+        .contains(
+            "move it back from elsewhere/",
+            "what was changed inside it",
+            "database/static-roles/fixed: its password is rotated afterwards [pause]",
+            "take back the alias auth/userpass/judy, which the automatically created entity_");
+    // The plan names the fields of KV secrets.
+    assertThat((result.out() + result.err()).replace("CANARY-name", ""))
+        .doesNotContain(Incident.CANARY);
+    assertThat(result.err().matches("(?s).*standbys use the recovered [^\n]*auth/jwt/config.*"))
+        .isEqualTo(Product.chosen() == Product.OPENBAO);
+    Map<String, String> expected = new HashMap<>();
+    for (String namespace : namespaces) {
+      Map.of(
+              "auth/approle/role/renamed", "its old role_id",
+              "auth/approle/role/locked-out", "its old secret IDs",
+              "auth/userpass/users/heidi", "its old password",
+              "database/config/other", "its old password",
+              "transit/keys/signing-ecdsa-p256", "its old latest_version",
+              "kv2/victim/burnt", "its destroyed versions [1]",
+              "identity/entity/name/dave", "it gets a new ID",
+              "identity/group/name/old", "it gets a new ID",
+              "identity/group/name/ops", "change members +dave",
+              "replaced/", "")
+          .forEach((path, remark) -> expected.put(namespace + path, remark));
+      // A version of KV is written again, with a new number and time.
+      Stream.of("new", "gone", "hidden", "again")
+          .forEach(name -> expected.put(namespace + "kv2/victim/" + name, ""));
+      expected.put(namespace + "pki/key/pending", "");
+    }
+    expected.put("database/config/postgresql", "its old password");
+    expected.put("identity/group/name/outside", "it gets a new ID");
+
+    String plan = result.out().substring(0, result.out().indexOf("[y/N]"));
+    List<String> left =
+        run("diff", "before.snap").out().lines().filter(line -> !line.startsWith("+")).toList();
+    assertThat(left)
+        .allSatisfy(line -> {
+          String path = line.split(" +", -1)[1];
+          assertThat(expected).as(line).containsKey(path);
+          assertThat(plan)
+              .contains(
+                  "  " + path + (expected.get(path).isEmpty() ? "" : ": " + expected.get(path)));
+        });
+  }
+
+  @Test
+  @Order(3)
+  void oldLoginsAndCredentialsWorkOnEachNode() {
+    for (LocalNode node : cluster.nodes()) {
+      // For some seconds after a restore, Vault's standbys redirect instead of forwarding.
+      Waiting.until(
+          "a node that answers itself",
+          Duration.ofSeconds(60),
+          () ->
+              !node.api()
+                  .withToken(cluster.keys().rootToken())
+                  .statusOf("sys/auth")
+                  .equals(Optional.of(307)));
+      for (String namespace : namespaces) {
+        node.api().post(namespace + "auth/approle/login", login("mailer", 0));
+        node.api().post(namespace + "auth/approle/login", login("web", 1));
+        node.api().post(namespace + "auth/userpass/login/ivan", Json.of("password", "CANARY-1"));
+        node.api().post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
+        node.api().post(namespace + "auth/partners/login/pat", Json.of("password", "CANARY"));
+      }
+    }
+    assertThat(admin.list("auth/approle/role/mailer/secret-id")).hasSize(3);
+    assertThat(
+            admin
+                .post("auth/userpass/login/judy", Json.of("password", "CANARY-1"))
+                .auth()
+                .get("entity_id")
+                .getAsString())
+        .isEqualTo(id("entity", "dave"));
+    assertThat(Json.texts(admin.get("identity/group/name/parent").data(), "member_group_ids"))
+        .containsExactly(id("group", "old"));
+    assertThat(admin.get("identity/group/name/outside").data().get("alias").toString())
+        .contains("admins");
+    admin.get("database/creds/app");
+    assertThat(
+            database.accepts(
+                "static",
+                admin.get("database/static-creds/fixed").data().get("password").getAsString()))
+        .as("rotated")
+        .isTrue();
+  }
+
+  @Test
+  @Order(4)
+  void oldCredentialsComeBackOnlyForTypedPaths() {
+    admin.post(
+        "auth/approle/role/locked-out/custom-secret-id", Json.of("secret_id", "CANARY-secret-2"));
+    Result result =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--overwrite",
+            "--old-credentials",
+            "--confirm",
+            "127.0.0.1",
+            "auth/approle/role/renamed",
+            "auth/approle/role/locked-out",
+            "auth/userpass/users/heidi",
+            "transit/keys/signing-ecdsa-p256",
+            "database/static-roles/fixed");
+
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.out())
+        .containsSubsequence(
+            "database/static-roles/fixed: bring back the old",
+            "its password is rotated afterwards");
+    assertThat(logsIn(admin, "renamed", 0)).isTrue();
+    assertThat(logsIn(admin, "new", 0)).isFalse();
+    assertThat(List.of(0, 1, 2)).allMatch(number -> logsIn(admin, "locked-out", number));
+    admin.post("auth/userpass/login/heidi", Json.of("password", "CANARY-1"));
+    assertThat(admin.get("transit/keys/signing-ecdsa-p256").data().get("latest_version").getAsInt())
+        .isEqualTo(1);
+    assertThat(run("recover", "--overwrite", "--old-credentials", "--paths", "undo.txt").exitCode())
+        .isEqualTo(ExitCode.USAGE);
+  }
+
+  /** A deleted role leaves its accessors behind, and the server deletes them once a minute. */
+  @Test
+  @Order(5)
+  void leftoversThatVanishAfterThePlanComeBackToo() throws IOException {
+    admin.delete("auth/approle/role/mailer");
+    admin.delete("sys/policies/acl/app-mail");
+    Running recovery =
+        command()
+            .start(
+                "recover",
+                "--snapshot",
+                "before.snap",
+                "--confirm",
+                "127.0.0.1",
+                "auth/approle/role/mailer",
+                "sys/policies/acl/app-mail");
+    try (PrintWriter input = new PrintWriter(recovery.process().outputWriter(), true)) {
+      unsealKeys().forEach(input::println);
+      recovery.awaitOutput("[y/N]");
+      // The second one starts only when the first has ended.
+      for (int i = 0; i < 2; i++) {
+        Waiting.until(
+            "the start of a tidying",
+            Duration.ofSeconds(30),
+            () -> admin.post("auth/approle/tidy/secret-id").body().toString().contains("started"));
+      }
+      input.println("yes");
+    }
+    Result result = recovery.await();
+
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(logsIn(admin, "mailer", 0)).isTrue();
+  }
+
+  @Test
+  @Order(6)
+  void wholeEngineAndSingleItemsShareOnePause() {
+    admin.delete("sys/mounts/kv1");
+    admin.delete("auth/userpass/users/ivan");
+    admin.delete("sys/policies/acl/app-mail");
+    assertThat(run("recover", "--snapshot", "before.snap", "--whole", "kv1/app/").err())
+        .contains("--whole needs");
+
+    Result result =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--confirm",
+            "127.0.0.1",
+            "--whole",
+            "kv1/app/db",
+            "kv1/",
+            "auth/userpass/users/ivan",
+            "sys/policies/acl/app-mail");
+
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.out())
+        .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
+        .contains(
+            "Recovered kv1/.",
+            "Recovered auth/userpass/users/ivan.",
+            "Recovered sys/policies/acl/app-mail.");
+  }
+
+  @Test
+  @Order(7)
+  void itemsThatNoLongerFitAreRefusedBeforeTheQuestion() {
+    admin.delete("auth/approle/role/mailer");
+    admin.post("auth/approle/role/svc5/role-id", Json.of("role_id", "CANARY-mailer"));
+    admin.delete("sys/auth/partners");
+    new BaoSetup(admin).enableAuth("userpass", "partners");
+
+    Result result =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "auth/approle/role/mailer",
+            "auth/partners/users/pat");
+
+    assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(result.err())
+        .contains("Another role has its role ID", "recover --whole auth/partners/");
+    assertThat(result.out()).contains("Nothing was changed.");
+  }
+
+  private static boolean logsIn(BaoApi api, String role, int secretId) {
+    return api.call("POST", "auth/approle/login", Optional.of(login(role, secretId))).isSuccess();
+  }
+
+  private static JsonObject login(String role, int secretId) {
+    return Json.of("role_id", "CANARY-" + role, "secret_id", "CANARY-secret-" + secretId);
+  }
+
+  private static String id(String kind, String name) {
+    return admin.get("identity/%s/name/%s".formatted(kind, name)).data().get("id").getAsString();
+  }
+
+  private static Result run(String... arguments) {
+    return command()
+        .answer(Stream.concat(unsealKeys().stream(), Stream.of("yes")).toList(), arguments);
+  }
+
+  private static List<String> unsealKeys() {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  private static CommandLineProcess command() {
+    return new CommandLineProcess(
+        folder,
+        Map.of(
+            "VAULT_ADDR", cluster.leader().address().toString(),
+            "VAULT_CACERT", "ca.pem",
+            "VAULT_TOKEN", cluster.keys().rootToken()));
+  }
+}

@@ -1,0 +1,815 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
+
+/** Loses keys, CAs, policies, engines and namespaces of a real cluster, and recovers them. */
+@Tag("both-products")
+final class RecoverEnginesIT {
+  @TempDir private static Path folder;
+  private static LocalCluster openBao;
+  private static BaoApi api;
+
+  @BeforeAll
+  static void start() {
+    openBao = LocalCluster.start(1);
+    api = openBao.admin();
+    openBao.ca().writePem(folder.resolve("ca.pem"));
+  }
+
+  @AfterAll
+  static void stop() {
+    openBao.close();
+  }
+
+  @Test
+  void transitKeyDecryptsOldTextsAgain() {
+    api.post("sys/mounts/transit", json("{'type': 'transit'}"));
+    api.post("transit/keys/payments");
+    String first = encrypt("payments", "first");
+    api.post("transit/keys/payments/rotate");
+    String second = encrypt("payments", "second");
+    String file = snapshot("transit");
+    deleteKey("payments");
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "transit/keys/payments", file, "yes");
+    assertThat(cli.out())
+        .as(cli.err())
+        .contains("Write transit/keys/payments to", "Recovered transit/keys/payments.");
+    assertThat(decrypt("payments", first)).isEqualTo("first");
+    assertThat(decrypt("payments", second)).isEqualTo("second");
+    assertThat(recover(cli, "transit/", file, "")).isZero();
+    assertThat(cli.out()).contains("The same: 2");
+
+    // An application has created a new key with the same name.
+    deleteKey("payments");
+    api.post("transit/keys/payments");
+    String newest = encrypt("payments", "newest");
+    recover(cli, "transit/keys/payments", file, "yes", "--overwrite");
+    assertThat(cli.err()).contains("never replaces keys", "add --to with a new path");
+    assertThat(decrypt("payments", newest)).isEqualTo("newest");
+    recover(cli, "transit/keys/payments", file, "yes", "--to", "transit/keys/payments-old");
+    assertThat(decrypt("payments-old", first)).isEqualTo("first");
+  }
+
+  @Test
+  void raisedMinimumVersionOfAKeyIsLoweredAgain() {
+    api.post("sys/mounts/raised", json("{'type': 'transit'}"));
+    api.post("raised/keys/a");
+    JsonObject ciphertext = api.post("raised/encrypt/a", json("{'plaintext': 'aGk='}")).data();
+    String file = snapshot("raised");
+    api.post("raised/keys/a/rotate");
+    api.post("raised/keys/a/config", json("{'min_decryption_version': 2}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "raised/keys/a", file, "yes")).as(cli::err).isZero();
+
+    assertThat(cli.out()).contains("change min_decryption_version");
+    assertThat(api.post("raised/decrypt/a", ciphertext).data())
+        .isEqualTo(json("{'plaintext': 'aGk='}"));
+  }
+
+  @Test
+  void unversionedSecretsAreComparedExactlyAndFitIntoTheUpgradedEngine() {
+    RecoverIT.mount(api, "upgraded", "1");
+    api.post("upgraded/number", json("{'id': 1234567890123456789}"));
+    api.post("upgraded/text", json("{'password': 'old'}"));
+    String file = snapshot("upgraded");
+    api.post("upgraded/number", json("{'id': 1234567890123456788}"));
+    api.delete("upgraded/text");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "upgraded/number", file, "yes", "--overwrite");
+    assertThat(api.get("upgraded/number").data()).hasToString("{\"id\":1234567890123456789}");
+
+    api.post("sys/mounts/upgraded/tune", json("{'options': {'version': '2'}}"));
+    Waiting.until(
+        "the upgrade",
+        Duration.ofSeconds(30),
+        () -> api.statusOf("upgraded/data/number").equals(Optional.of(200)));
+    api.post("upgraded/metadata/text", json("{'delete_version_after': '1h'}"));
+    assertThat(recover(cli, "upgraded/", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .contains("upgraded/text: Vault will delete it after 1h")
+        .doesNotContain("upgraded/number");
+    assertThat(api.get("upgraded/data/text").data().get("data"))
+        .isEqualTo(json("{'password': 'old'}"));
+  }
+
+  @Test
+  void recoveredSecretDoesNotExpireUnannounced() {
+    RecoverIT.mount(api, "expiry", "2");
+    api.post("expiry/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("expiry");
+    api.post("expiry/metadata/app", json("{'delete_version_after': '20m'}"));
+    api.post("expiry/data/app", json("{'data': {'password': 'wrong'}}"));
+    api.post("expiry/config", json("{'delete_version_after': '2h'}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence(
+            "change delete_version_after", "Vault will delete it after 2h", "[y/N]");
+    assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
+        .isEqualTo("0s");
+
+    recover(cli, "expiry/app", file);
+    assertThat(cli.out())
+        .contains("will delete them: 1\n  expiry/app: Vault will delete the current version at");
+
+    api.post("expiry/config", json("{'delete_version_after': '0s'}"));
+    assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
+    assertThat(api.get("expiry/data/app").data().toString())
+        .contains("old", "\"deletion_time\":\"\"");
+  }
+
+  /** Terraform creates a new key with the old name, but the CA has signed the old key's request. */
+  @Test
+  void pendingKeyComesBackBesideAnotherOneWithItsName() {
+    api.post("sys/mounts/pending", json("{'type': 'pki'}"));
+    JsonObject key = json("{'key_name': 'ca', 'key_type': 'ec'}");
+    api.post("pending/keys/generate/internal", key);
+    String original = api.get("pending/key/ca").data().get("subject_key_id").getAsString();
+    String file = snapshot("pending");
+    api.delete("pending/key/ca");
+    api.post("pending/keys/generate/internal", key);
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err()).contains("pending/key/ca", "without its name");
+    assertThat(api.list("pending/keys"))
+        .map(id -> api.get("pending/key/" + id).data().get("subject_key_id").getAsString())
+        .hasSize(2)
+        .contains(original);
+    api.delete("pending/key/ca");
+    for (int run = 0; run < 2; run++) {
+      assertThat(recover(cli, "pending/", file, "yes")).as(cli::err).isZero();
+    }
+    assertThat(api.get("pending/key/ca").data().get("subject_key_id").getAsString())
+        .isEqualTo(original);
+  }
+
+  @Test
+  void engineSettingThatDeletesSecretsIsUndoneInOneRun() {
+    RecoverIT.mount(api, "shortlived", "2");
+    api.post("shortlived/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("shortlived");
+    api.post("shortlived/config", json("{'delete_version_after': '1h'}"));
+    api.delete("shortlived/metadata/app");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "shortlived/", file, "yes");
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Recovered", "add --overwrite: 1", "shortlived/app: Vault will delete");
+
+    assertThat(recover(cli, "shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(api.get("shortlived/data/app").data().toString()).contains("\"deletion_time\":\"\"");
+  }
+
+  /** Terraform has enabled the engine again, with a new CA of the same name. */
+  @Test
+  void oldCaReplacesANewOneAsTheDefault() {
+    JsonObject root = json("{'common_name': 'CA', 'issuer_name': 'root', 'key_type': 'ec'}");
+    api.post("sys/mounts/again", json("{'type': 'pki'}"));
+    JsonElement original = api.post("again/root/generate/internal", root).data().get("certificate");
+    api.post("again/config/cluster", json("{'path': 'https://vault.example.com/v1/again'}"));
+    String file = snapshot("again");
+    api.delete("sys/mounts/again");
+    api.post("sys/mounts/again", json("{'type': 'pki'}"));
+    api.post("again/root/generate/internal", root);
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "again/", file, "yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("vault patch again/issuer/root issuer_name=NEW_NAME");
+    assertThat(api.list("again/issuers")).hasSize(1);
+
+    api.post("again/issuer/root", json("{'issuer_name': 'new'}"));
+    assertThat(recover(cli, "again/", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Recovered", "are valid again", "again/config/issuers: another CA is the default");
+
+    assertThat(recover(cli, "again/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(api.get("again/cert/ca").data().get("certificate")).isEqualTo(original);
+    assertThat(api.get("again/config/cluster").data().toString()).contains("vault.example.com");
+  }
+
+  @Test
+  void roleComesBackAndNamesItsDeletedCa() {
+    api.post("sys/mounts/lone", json("{'type': 'pki'}"));
+    api.post(
+        "lone/root/generate/internal",
+        json("{'common_name': 'CA', 'issuer_name': 'root', 'key_type': 'ec'}"));
+    api.post("lone/roles/web", json("{'key_type': 'ec', 'allow_any_name': true}"));
+    String file = snapshot("lone");
+    api.delete("lone/root");
+    api.delete("lone/roles/web");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "lone/", file, "no", "--exclude", "lone/issuer/root");
+    assertThat(cli.out()).contains("Also recover lone/issuer/root");
+
+    assertThat(recover(cli, "lone/roles/web", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .containsSubsequence("Also recover lone/issuer/root", "[y/N]", "Also recover");
+
+    assertThat(recover(cli, "lone/", file, "yes")).as(cli::err).isZero();
+    assertThat(cli.out()).doesNotContain("roles/web");
+    api.post("lone/issue/web", json("{'common_name': 'web', 'ttl': '1h'}"));
+  }
+
+  @Test
+  void folderBringsBackOrNamesEachOfItsItems() {
+    api.post("sys/mounts/gaps", json("{'type': 'pki'}"));
+    api.post(
+        "gaps/root/generate/internal",
+        json("{'common_name': 'CA', 'issuer_name': 'root', 'key_type': 'ec'}"));
+    api.post("gaps/config/urls", json("{'ocsp_servers': ['http://example.com']}"));
+    api.post("gaps/config/acme", json("{'dns_resolver': '127.0.0.1:53'}"));
+    api.post("identity/entity", json("{'name': 'gaps'}"));
+    api.post("identity/oidc/key/gaps");
+    api.post("identity/mfa/method/totp", json("{'issuer': 'gaps'}"));
+    api.post(
+        "sys/policies/password/gaps",
+        Json.of("policy", "length = 8\nrule \"charset\" { charset = \"ab\" }"));
+    String file = snapshot("gaps");
+    api.delete("sys/policies/password/gaps");
+    api.delete("gaps/issuer/root");
+    api.post("gaps/config/urls", json("{'ocsp_servers': []}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(
+            cli.run(
+                answers("yes"),
+                "recover",
+                "gaps/config/",
+                "gaps/issuer/root",
+                "sys/policies/",
+                "identity/",
+                "--overwrite",
+                "--snapshot",
+                file))
+        .as(cli::err)
+        .isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Not compared",
+            "  gaps/config/acme\n",
+            "  identity/mfa/method/\n",
+            "  identity/oidc/key/\n",
+            "Missing in Vault",
+            "  gaps/config/issuers\n",
+            "[y/N]",
+            "Not compared")
+        .doesNotContain("[pause]");
+    assertThat(api.list("sys/policies/password")).contains("gaps");
+    assertThat(Json.texts(api.get("gaps/config/urls").data(), "ocsp_servers")).hasSize(1);
+    cli.run(answers(), "recover", "identity/", "identity/oidc/", "--dry-run", "--snapshot", file);
+    assertThat(cli.out()).contains("identity/mfa/method/").doesNotContain("identity/oidc/key/");
+  }
+
+  @Test
+  void chainComesBackIfItsCasAreTypedOneByOne() {
+    api.post("sys/mounts/chain", json("{'type': 'pki'}"));
+    for (String name : List.of("a", "b")) {
+      api.post(
+          "chain/root/generate/internal",
+          Json.of("common_name", name, "issuer_name", name, "key_type", "ec"));
+    }
+    api.post("chain/issuer/a", json("{'issuer_name': 'a', 'manual_chain': ['self', 'b']}"));
+    String file = snapshot("chain");
+    api.delete("sys/mounts/chain");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(
+            cli.run(
+                answers("yes"), "recover", "chain/issuer/a", "chain/issuer/b", "--snapshot", file))
+        .as(cli::err)
+        .isZero();
+
+    assertThat(Json.texts(api.get("chain/issuer/a").data(), "manual_chain")).hasSize(2);
+  }
+
+  @Test
+  void engineLosesSettingsThatWereFirstSetLater() {
+    RecoverIT.mount(api, "tuned", "2");
+    api.post("tuned/data/app", json("{'data': {'password': 'old'}}"));
+    JsonObject before = api.get("sys/mounts/tuned/tune").data();
+    String file = snapshot("tuned");
+    api.post(
+        "sys/mounts/tuned/tune",
+        json(
+            "{'max_lease_ttl': '900h', 'description': 'new', 'audit_non_hmac_request_keys': 'data'}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(recover(cli, "tuned/", file, "yes", "--overwrite")).as(cli::err).isZero();
+
+    assertThat(api.get("sys/mounts/tuned/tune").data()).isEqualTo(before);
+  }
+
+  @Test
+  void lowerLimitOfVersionsIsAnnounced() {
+    RecoverIT.mount(api, "limited", "2");
+    api.post("limited/metadata/app", json("{'max_versions': 2}"));
+    api.post("limited/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("limited");
+    api.post("limited/metadata/app", json("{'max_versions': 9}"));
+    List.of(1, 2).forEach(_ -> api.post("limited/data/app", json("{'data': {'password': 'new'}}")));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "limited/app", file, "no");
+
+    assertThat(cli.out()).containsSubsequence("destroys older versions", "[y/N]");
+  }
+
+  @Test
+  void recordThatCannotComeBackIsNamedInItsFolder() {
+    // The table knows this engine, but not its settings for one-time passwords.
+    api.post("sys/mounts/shell", json("{'type': 'ssh'}"));
+    api.post("shell/roles/otp", json("{'key_type': 'otp', 'default_user': 'a'}"));
+    api.post("shell/config/zeroaddress", json("{'roles': 'otp'}"));
+    String file = snapshot("shell");
+    TestCommandLine cli = new TestCommandLine(variables());
+    assertThat(recover(cli, "shell/", file, "")).as(cli::err).isZero();
+    api.delete("shell/config/zeroaddress");
+
+    assertThat(recover(cli, "shell/", file, "")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("shell/config/zeroaddress", "doesn't know");
+
+    assertThat(recover(cli, "shell/config/", file, "")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("no item that can come back alone");
+  }
+
+  @Test
+  void excludedPathMustExist() {
+    RecoverIT.mount(api, "except", "1");
+    List.of("a", "team/b").forEach(name -> api.post("except/" + name, json("{'value': 'old'}")));
+    String file = snapshot("except");
+    List.of("a", "team/b").forEach(name -> api.delete("except/" + name));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    for (String wrong : List.of("team/", "except/team", "except/taem/")) {
+      assertThat(recover(cli, "except/", file, "yes", "--exclude", wrong))
+          .isEqualTo(ExitCode.USAGE);
+    }
+    assertThat(recover(cli, "except/", file, "yes", "--exclude", "except/team/")).isZero();
+    assertThat(api.list("except")).containsExactly("a");
+  }
+
+  @Test
+  void blankAtTheEndCountsIfTheNameHasIt() {
+    RecoverIT.mount(api, "blank", "1");
+    api.post("blank/a%20", json("{'name': 'with'}"));
+    api.post("blank/a", json("{'name': 'without'}"));
+    api.post("blank/b", json("{'name': 'b'}"));
+    String file = snapshot("blank");
+    api.delete("blank/a%20");
+    api.delete("blank/b");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    cli.run(answers("yes"), "recover", "blank/a ", "blank/b ", "--snapshot", file);
+
+    assertThat(api.list("blank")).containsExactly("a", "a ", "b");
+    cli.run(answers(), "kv", "get", "blank/a ", "--field", "name", "--snapshot", file);
+    assertThat(cli.out()).isEqualTo("with\n");
+  }
+
+  @Test
+  void engineOfAnAbsentPathStaysDisabled() {
+    for (String engine : List.of("absent", "wanted")) {
+      RecoverIT.mount(api, engine, "2");
+      api.post(engine + "/data/app/db", json("{'data': {'password': 'old'}}"));
+    }
+    api.delete("absent/data/app/db");
+    String file = snapshot("absent");
+    api.delete("sys/mounts/absent");
+    api.delete("sys/mounts/wanted");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(cli.run(answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file))
+        .isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err()).contains("All 1 secrets in absent/app/ were deleted before the snapshot");
+    assertThat(api.get("sys/mounts").data().keySet()).contains("wanted/").doesNotContain("absent/");
+    assertThat(cli.out())
+        .contains("Recovered 2 entries.\nwanted/ comes back without the older versions");
+  }
+
+  @Test
+  void printedCommandsSurviveAnyName() {
+    RecoverIT.mount(api, "$(id)", "2");
+    api.post("$(id)/data/it's/db", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("quotes");
+    api.delete("$(id)/data/it's/db");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    recover(cli, "$(id)/it's/db", file);
+    assertThat(cli.err()).contains("undelete -versions=1 $'$(id)/it\\x27s/db'");
+    recover(cli, "$(id)/it's", file);
+    assertThat(cli.err()).contains("is a folder", "vault-snapshot recover $'$(id)/it\\x27s/'");
+    api.delete("sys/mounts/$(id)");
+    recover(cli, "$(id)/", file, "no");
+    assertThat(cli.out()).contains("vault secrets enable -path='$(id)' ");
+  }
+
+  private static void deleteKey(String name) {
+    api.post("transit/keys/" + name + "/config", json("{'deletion_allowed': true}"));
+    api.delete("transit/keys/" + name);
+  }
+
+  private static String encrypt(String key, String text) {
+    JsonObject body = new JsonObject();
+    body.addProperty(
+        "plaintext", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+    return api.post("transit/encrypt/" + key, body).data().get("ciphertext").getAsString();
+  }
+
+  private static String decrypt(String key, String ciphertext) {
+    JsonObject body = new JsonObject();
+    body.addProperty("ciphertext", ciphertext);
+    return new String(
+        Base64.getDecoder()
+            .decode(api.post("transit/decrypt/" + key, body).data().get("plaintext").getAsString()),
+        StandardCharsets.UTF_8);
+  }
+
+  /** The engine is gone too, as after a wrong 'terraform apply'. */
+  @Test
+  void recoveredCaIssuesCertificatesOfTheOldChain() throws Exception {
+    api.post("sys/mounts/pki", json("{'type': 'pki', 'config': {'max_lease_ttl': '87600h'}}"));
+    for (String name : List.of("old", "new")) {
+      api.post(
+          "pki/root/generate/internal",
+          json(
+              "{'common_name': '%s', 'issuer_name': '%s', 'ttl': '87600h', 'key_type': 'ec'}"
+                  .formatted(name, name)));
+    }
+    api.post(
+        "pki/issuer/new",
+        json(
+            "{'issuer_name': 'new', 'usage': 'issuing-certificates,crl-signing', 'leaf_not_after_behavior': 'truncate', 'issuing_certificates': ['http://example.com/ca']}"));
+    api.post("pki/config/issuers", json("{'default': 'new'}"));
+    JsonObject before = api.get("pki/issuer/new").data();
+    X509Certificate root = certificate(api.get("pki/issuer/new").data());
+    String file = snapshot("pki");
+    api.delete("sys/mounts/pki");
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    assertThat(recover(cli, "pki", file, "yes")).isZero();
+    assertThat(cli.out())
+        .as(cli.err())
+        .contains("vault secrets enable -path=pki -max-lease-ttl=315360000s pki")
+        .contains("  pki/issuer/new\n  pki/issuer/old\n", "list of revoked certificates");
+
+    api.post(
+        "pki/roles/apps", json("{'allow_any_name': true, 'key_type': 'ec', 'max_ttl': '8760h'}"));
+    JsonObject issued =
+        api.post("pki/issue/apps", json("{'common_name': 'app', 'ttl': '8760h'}")).data();
+    certificate(issued).verify(root.getPublicKey());
+    JsonObject after = api.get("pki/issuer/new").data();
+    for (String name :
+        List.of("usage", "leaf_not_after_behavior", "issuing_certificates", "issuer_name")) {
+      assertThat(after.get(name)).isEqualTo(before.get(name));
+    }
+    recover(cli, "pki/", file);
+    assertThat(cli.out()).doesNotContain("Missing").contains("The same: 4");
+
+    api.delete("pki/issuer/old");
+    recover(cli, "pki/", file, "yes");
+    assertThat(cli.out()).contains("Recovered pki/issuer/old.");
+    assertThat(api.get("pki/config/issuers").data().get("default"))
+        .isEqualTo(after.get("issuer_id"));
+
+    assertThat(recover(cli, "pki/roles/apps", file)).isEqualTo(ExitCode.FAILED);
+    JsonObject role = api.get("pki/roles/apps").data();
+    String withRole = snapshot("role");
+    api.delete("pki/roles/apps");
+    assertThat(recover(cli, "pki/roles/apps", withRole, "yes")).as(cli::err).isZero();
+    assertThat(api.get("pki/roles/apps").data()).isEqualTo(role);
+  }
+
+  private static X509Certificate certificate(JsonObject answer) throws Exception {
+    byte[] pem = answer.get("certificate").getAsString().getBytes(StandardCharsets.US_ASCII);
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
+  }
+
+  @Test
+  void policiesAreRecovered() {
+    String text = "path \"secret/data/app/*\" { capabilities = [\"read\"] }";
+    JsonObject policy = new JsonObject();
+    policy.addProperty("policy", text);
+    for (String name : List.of("apps", "team/apps", "changed")) {
+      api.post("sys/policies/acl/" + name, policy);
+    }
+    String file = snapshot("policies");
+    api.delete("sys/policies/acl/apps");
+    api.delete("sys/policies/acl/team/apps");
+    api.post("sys/policies/acl/changed", json("{'policy': ''}".replace("''", "'# none'")));
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "sys/policies/acl/Apps", file, "yes");
+    assertThat(api.get("sys/policies/acl/apps").data().get("policy").getAsString()).isEqualTo(text);
+    recover(cli, "sys/policies/acl/", file, "yes");
+    assertThat(cli.out())
+        .as(cli.err())
+        .contains("Missing in Vault: 1\n  sys/policies/acl/team/apps\n");
+    assertThat(api.get("sys/policies/acl/team/apps").data().get("policy").getAsString())
+        .isEqualTo(text);
+    assertThat(api.get("sys/policies/acl/changed").data().get("policy").getAsString())
+        .isEqualTo("# none");
+    recover(cli, "sys/policies/acl/changed", file, "yes", "--to", "sys/policies/acl/before");
+    assertThat(api.get("sys/policies/acl/before").data().get("policy").getAsString())
+        .isEqualTo(text);
+    api.delete("sys/policies/acl/apps");
+    recover(cli, "sys/policies/acl/apps", file, "yes", "--to", "sys/policies/acl");
+    assertThat(cli.out()).as(cli.err()).contains("Recovered sys/policies/acl/apps.");
+    recover(cli, "sys/policies/acl/absent", file, "yes");
+    assertThat(cli.err())
+        .contains("sys/policies/acl/absent isn't in this snapshot. The snapshot has: ");
+  }
+
+  @Test
+  void secretsGoToAnotherPathWithTheirSettings() {
+    RecoverIT.mount(api, "settings", "2");
+    api.post(
+        "settings/metadata/app/db",
+        json(
+            "{'max_versions': 7, 'cas_required': true, 'delete_version_after': '3h', 'custom_metadata': {'owner': 'ü'}}"));
+    api.post("settings/data/app/db", json("{'options': {'cas': 0}, 'data': {'password': 'old'}}"));
+    String file = snapshot("settings");
+    JsonObject before = api.get("settings/metadata/app/db").data();
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    assertThat(recover(cli, "settings/app/", file, "yes", "--to", "settings/restored/"))
+        .as(() -> cli.out() + cli.err())
+        .isZero();
+    recover(cli, "settings/app/db", file, "yes", "--to", "settings/single/");
+    for (String path : List.of("restored/db", "single/db")) {
+      assertThat(api.get("settings/data/" + path).data().getAsJsonObject("data"))
+          .as(cli.out() + cli.err())
+          .hasToString("{\"password\":\"old\"}");
+      JsonObject after = api.get("settings/metadata/" + path).data();
+      for (String name :
+          List.of("max_versions", "cas_required", "delete_version_after", "custom_metadata")) {
+        assertThat(after.get(name)).isEqualTo(before.get(name));
+      }
+    }
+  }
+
+  @Test
+  void expiredTokenIsReportedBeforeTheDownload() {
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("VAULT_TOKEN", "s.expired");
+    TestCommandLine cli = new TestCommandLine(variables);
+    for (String path : List.of("gone/app", "sys/policies/acl/apps")) {
+      assertThat(cli.run(List.of(), "recover", path, "--snapshot", "newest"))
+          .isEqualTo(ExitCode.FAILED);
+      assertThat(cli.err())
+          .containsAnyOf("If your token has expired", "The token has expired")
+          .doesNotContain("Snapshot:");
+    }
+  }
+
+  @Test
+  void refusedSecretsDontStopTheOthers() {
+    RecoverIT.mount(api, "partly", "1");
+    for (String name : List.of("hidden", "readonly", "free")) {
+      api.post("partly/" + name, json("{'password': 'old'}"));
+    }
+    String file = snapshot("partly");
+    api.delete("partly/readonly");
+    api.delete("partly/free");
+    JsonObject policy = new JsonObject();
+    policy.addProperty(
+        "policy",
+        """
+        path "partly/readonly" { capabilities = ["read"] }
+        path "partly/free" { capabilities = ["read", "create", "update"] }
+        """);
+    api.post("sys/policies/acl/partly", policy);
+    String token =
+        api.post("auth/token/create", json("{'policies': ['partly']}"))
+            .body()
+            .getAsJsonObject("auth")
+            .get("client_token")
+            .getAsString();
+
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("VAULT_TOKEN", token);
+    TestCommandLine cli = new TestCommandLine(variables);
+    assertThat(recover(cli, "partly/", file, "yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.out())
+        .contains("Not recovered: 1\n  partly/hidden\n", "Write 2 entries to")
+        .contains("Recovered 1 of 2 entries.");
+    assertThat(cli.err())
+        .contains("Not recovered: 2", "  partly/hidden\n", "  partly/readonly\n")
+        .contains("permission denied");
+    assertThat(api.get("partly/free").data()).isEqualTo(json("{'password': 'old'}"));
+  }
+
+  @Test
+  void customMetadataAndEngineSettingsComeBack() {
+    RecoverIT.mount(api, "meta", "2");
+    api.post("meta/config", json("{'max_versions': 3, 'delete_version_after': '1h'}"));
+    for (String name : List.of("a", "b")) {
+      api.post("meta/metadata/" + name, json("{'custom_metadata': {'owner': 'team'}}"));
+      api.post("meta/data/" + name, json("{'data': {'password': 'old'}}"));
+    }
+    JsonObject settings = api.get("meta/config").data();
+    String file = snapshot("meta");
+    for (String name : List.of("a", "b")) {
+      api.delete("meta/metadata/" + name);
+      api.post("meta/data/" + name, json("{'data': {'password': 'old'}}"));
+    }
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "meta/a", file, "yes");
+    assertThat(cli.out()).contains("  meta/a: change custom_metadata\n");
+    recover(cli, "meta/", file, "yes", "--overwrite");
+    assertThat(cli.out()).contains("replaced: 1\n  meta/b: change custom_metadata\n", "same: 2");
+    for (String name : List.of("a", "b")) {
+      JsonObject live = api.get("meta/metadata/" + name).data();
+      assertThat(live.getAsJsonObject("custom_metadata")).hasToString("{\"owner\":\"team\"}");
+      assertThat(live.get("current_version").getAsInt()).as("no new version").isEqualTo(1);
+    }
+
+    api.delete("sys/mounts/meta");
+    recover(cli, "meta/", file, "yes");
+    assertThat(api.get("meta/config").data()).isEqualTo(settings);
+  }
+
+  @Test
+  void wrongTargetsAndEnginesAreRefused() {
+    api.post("sys/mounts/ssh", json("{'type': 'ssh'}"));
+    RecoverIT.mount(api, "target", "2");
+    api.post("target/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("target");
+    api.delete("sys/mounts/ssh");
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "ssh/roles/a", file, "yes");
+    assertThat(cli.err()).contains("ssh/roles/a isn't in this snapshot");
+    recover(cli, "auth/token/roles/a", file, "yes");
+    assertThat(cli.err()).contains("auth/token/roles/a isn't in this snapshot");
+    assertThat(api.get("sys/mounts").data().has("ssh/")).as("enabled again").isFalse();
+    recover(cli, "target/app", file, "yes", "--to", "target/data/other");
+    assertThat(cli.err()).contains("a part of the API's path. Type target/other.");
+    recover(cli, "target/app", file, "yes", "--to", "target");
+    assertThat(cli.out()).as("the same path").contains("The same: 1");
+    recover(cli, "target//app", file, "yes", "--to", "/target//other");
+    assertThat(cli.out()).as(cli.err()).contains("Recovered target/other.");
+  }
+
+  @Test
+  void planSaysWhatTheWritesWillDo() {
+    RecoverIT.mount(api, "truthful", "2");
+    RecoverIT.mount(api, "host", "2");
+    api.post("sys/mounts/truthful/tune", json("{'description': 'old'}"));
+    api.post("truthful/metadata/app", json("{'max_versions': 1}"));
+    api.post("truthful/data/app", json("{'data': {'password': 'old'}}"));
+    api.post("sys/mounts/named-ca", json("{'type': 'pki'}"));
+    api.post(
+        "named-ca/root/generate/internal",
+        json("{'common_name': 'a', 'issuer_name': 'root', 'key_type': 'ec'}"));
+    api.post("identity/entity/name/returning", json("{}"));
+    String id = api.get("identity/entity/name/returning").data().get("id").getAsString();
+    api.post("identity/group/name/admins", json("{'member_entity_ids': ['" + id + "']}"));
+    String file = snapshot("truthful");
+    api.post("truthful/metadata/app", json("{'max_versions': 10}"));
+    api.post("truthful/data/app", json("{'data': {'password': 'new'}}"));
+    api.delete("identity/entity/name/returning");
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "truthful/app", file, "yes");
+    assertThat(cli.out() + cli.err()).contains("Vault keeps no old version");
+    recover(cli, "truthful", file, "yes", "--secret-version", "1");
+    assertThat(cli.err()).contains("needs the path of one KV secret");
+    recover(cli, "named-ca/issuer/root", file, "yes", "--to", "named-ca/issuer/old");
+    assertThat(cli.err()).contains("keeps its name");
+    recover(cli, "identity/entity/name/returning", file, "--dry-run");
+    assertThat(cli.out()).as(cli.err()).contains("joins these groups again if they exist: admins");
+    assertThat(recover(cli, "truthful/", file, "yes", "--to", "host/sub/", "--overwrite"))
+        .as(cli::err)
+        .isZero();
+    assertThat(api.get("sys/mounts/host/tune").data().get("description").getAsString()).isEmpty();
+  }
+
+  /** If the first write is refused, OpenBao never stores the salt that it uses from then on. */
+  @Test
+  void engineWithoutSaltIsRecovered() {
+    RecoverIT.mount(api, "unsalted", "2");
+    JsonObject large = new JsonObject();
+    JsonObject data = new JsonObject();
+    data.addProperty("file", "x".repeat(1_200_000));
+    large.add("data", data);
+    assertThat(api.call("POST", "unsalted/data/large", Optional.of(large)).isSuccess()).isFalse();
+    for (String name : List.of("a", "b")) {
+      api.post("unsalted/data/" + name, json("{'data': {'name': '%s'}}".formatted(name)));
+    }
+    String file = snapshot("unsalted");
+    for (String name : List.of("a", "b")) {
+      api.delete("unsalted/metadata/" + name);
+    }
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    recover(cli, "unsalted/", file, "yes");
+    for (String name : List.of("a", "b")) {
+      assertThat(api.get("unsalted/data/" + name).data().getAsJsonObject("data"))
+          .as(cli.out() + cli.err())
+          .isEqualTo(json("{'name': '%s'}".formatted(name)));
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void namespaceIsRecovered() {
+    api.post("sys/namespaces/team");
+    api.post("team/sys/namespaces/child");
+    api.post("team/child/sys/mounts/secret", json("{'type': 'kv', 'options': {'version': '2'}}"));
+    Waiting.until(
+        "KV v2 answers",
+        Duration.ofSeconds(30),
+        () -> api.statusOf("team/child/secret/config").equals(Optional.of(200)));
+    api.post("team/child/secret/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("namespace");
+    api.delete("team/child/sys/mounts/secret");
+
+    Map<String, String> variables = new HashMap<>(variables());
+    variables.put("BAO_NAMESPACE", "team/child/");
+    TestCommandLine cli = new TestCommandLine(variables);
+    recover(cli, "secret/", file, "yes");
+    assertThat(api.get("team/child/secret/data/app").data().getAsJsonObject("data"))
+        .as(cli.out() + cli.err())
+        .isEqualTo(json("{'password': 'old'}"));
+    cli.run(answers(), "kv", "get", "secret/app", "--field", "password", "--snapshot", file);
+    assertThat(cli.out()).isEqualTo("old\n");
+    new TestCommandLine(variables()).run(answers(), "kv", "list", "--snapshot", file);
+  }
+
+  /**
+   * Recovers {@code path}. The options begin with {@code --}, and the answers stand before them.
+   */
+  private static int recover(TestCommandLine cli, String path, String file, String... others) {
+    List<String> answers = Stream.of(others).takeWhile(other -> !other.startsWith("--")).toList();
+    Stream<String> options = Stream.of(others).skip(answers.size());
+    return cli.run(
+        answers(answers.toArray(String[]::new)),
+        Stream.concat(Stream.of("recover", path, "--snapshot", file), options)
+            .toArray(String[]::new));
+  }
+
+  private static String snapshot(String name) {
+    return api.snapshot(folder.resolve(name + ".snap")).toString();
+  }
+
+  /** Returns the unseal keys, followed by the answers to the questions. */
+  private static List<String> answers(String... answers) {
+    List<String> all =
+        new ArrayList<>(openBao.keys().unsealKeys().subList(0, openBao.keys().threshold()));
+    all.addAll(List.of(answers));
+    return all;
+  }
+
+  private static Map<String, String> variables() {
+    return Map.of(
+        "VAULT_ADDR", openBao.vaultAddress(),
+        "VAULT_CACERT", folder.resolve("ca.pem").toString(),
+        "VAULT_TOKEN", openBao.keys().rootToken());
+  }
+
+  private static JsonObject json(String text) {
+    return Json.object(text.replace('\'', '"')).orElseThrow();
+  }
+}

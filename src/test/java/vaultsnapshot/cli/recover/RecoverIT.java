@@ -1,0 +1,617 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.FakeKms;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Terminal;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * Compares a snapshot of a live OpenBao with its API, and recovers secrets with the packaged jar.
+ */
+@Tag("both-products")
+final class RecoverIT {
+  private static final List<String> NAMES =
+      List.of("a", "a/b", "team ü/密码", "c?d#e%20", "f'g", "h", "h/i", "j", "k", "l");
+
+  @TempDir private static Path folder;
+  private static LocalCluster openBao;
+  private static BaoApi api;
+
+  @BeforeAll
+  static void start() {
+    openBao = LocalCluster.start(1);
+    api = openBao.admin();
+    openBao.ca().writePem(folder.resolve("ca.pem"));
+  }
+
+  @AfterAll
+  static void stop() {
+    openBao.close();
+  }
+
+  @Test
+  void snapshotContainsTheSecretsOfTheApi() throws IOException, InterruptedException {
+    long seed = System.nanoTime();
+    Random random = new Random(seed);
+    for (String mount : List.of("v1", "v2", "deep/v2")) {
+      mount(api, mount, mount.equals("v1") ? "1" : "2");
+    }
+    for (int i = 0; i < 150; i++) {
+      change(random);
+      if (i == 75) {
+        api.post("sys/rotate");
+      }
+    }
+    byte[] archive = Files.readAllBytes(api.snapshot(folder.resolve("random.snap")));
+    SealedSnapshot sealed = new SealedSnapshot(() -> new ByteArrayInputStream(archive));
+    List<byte[]> keys = new ArrayList<>();
+    for (String key : openBao.keys().unsealKeys().subList(0, openBao.keys().threshold())) {
+      keys.add(ShamirShares.parse(key.getBytes(StandardCharsets.US_ASCII)));
+    }
+    try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)))) {
+      KvSecrets secrets = new KvSecrets(opened.namespace(""));
+      Map<String, KvSecret> found = new HashMap<>();
+      secrets.list("", secret -> found.put(secret.path(), secret));
+      // The other tests write to other mounts of the same server.
+      found.keySet().removeIf(path -> !path.matches("(v1|v2|deep/v2)/.*"));
+      int compared = 0;
+      for (String name : NAMES) {
+        compared += compareUnversioned(secrets, found, "v1/" + name);
+        compared += compareVersions(secrets, found, "v2", name);
+        compared += compareVersions(secrets, found, "deep/v2", name);
+      }
+      assertThat(compared).as("seed " + seed).isGreaterThan(20);
+      assertThat(found).as("seed " + seed).isEmpty();
+    }
+  }
+
+  /** Writes, deletes, undeletes or destroys a random secret. */
+  private static void change(Random random) {
+    String name = NAMES.get(random.nextInt(NAMES.size()));
+    String mount = random.nextBoolean() ? "v2" : "deep/v2";
+    JsonObject versions = JsonParser.parseString("{\"versions\": [1, 2]}").getAsJsonObject();
+    JsonObject custom =
+        JsonParser.parseString("{\"max_versions\": 3, \"custom_metadata\": {\"owner\": \"ä\"}}")
+            .getAsJsonObject();
+    JsonObject data = randomData(random);
+    JsonObject versioned = new JsonObject();
+    versioned.add("data", data);
+    switch (random.nextInt(12)) {
+      case 0 -> call("DELETE", "v1/" + name, new JsonObject());
+      case 1 -> call("DELETE", mount + "/data/" + name, new JsonObject());
+      case 2 -> call("POST", mount + "/destroy/" + name, versions);
+      case 3 -> call("POST", mount + "/undelete/" + name, versions);
+      case 4 -> call("POST", mount + "/metadata/" + name, custom);
+      case 5 -> call("DELETE", mount + "/metadata/" + name, new JsonObject());
+      case 6, 7 -> call("POST", "v1/" + name, data);
+      default -> call("POST", mount + "/data/" + name, versioned);
+    }
+  }
+
+  private static JsonObject randomData(Random random) {
+    JsonObject data = new JsonObject();
+    data.addProperty("text", "<ü> " + random.nextLong());
+    data.addProperty("number", random.nextInt() / 8.0);
+    data.addProperty("long", "x".repeat(random.nextInt(20_000)));
+    data.add("nested", JsonParser.parseString("{\"list\": [1, null, true, {}]}"));
+    return data;
+  }
+
+  private static int compareUnversioned(KvSecrets secrets, Map<String, KvSecret> found, String path)
+      throws IOException, InterruptedException {
+    BaoAnswer live = call("GET", path, new JsonObject());
+    assertThat(found.remove(path) != null).as(path).isEqualTo(live.isSuccess());
+    if (live.isSuccess()) {
+      assertThat(secrets.read(path, Optional.empty()).data()).as(path).isEqualTo(live.data());
+    }
+    return live.isSuccess() ? 1 : 0;
+  }
+
+  private static int compareVersions(
+      KvSecrets secrets, Map<String, KvSecret> found, String mount, String name)
+      throws IOException, InterruptedException {
+    String path = mount + "/" + name;
+    BaoAnswer live = call("GET", mount + "/metadata/" + name, new JsonObject());
+    assertThat(found.remove(path) != null).as(path).isEqualTo(live.isSuccess());
+    if (!live.isSuccess()) {
+      return 0;
+    }
+    JsonObject versions = live.data().getAsJsonObject("versions");
+    for (String number : versions.keySet()) {
+      if (!versions.getAsJsonObject(number).get("destroyed").getAsBoolean()) {
+        KvSecret secret = secrets.read(path, Optional.of(Long.valueOf(number)));
+        JsonObject answer =
+            api.call(
+                    "GET", encode(mount + "/data/" + name) + "?version=" + number, Optional.empty())
+                .data();
+        assertThat(secret.metadata()).contains(answer.getAsJsonObject("metadata"));
+        JsonElement data = answer.get("data");
+        if (!data.isJsonNull()) {
+          assertThat(secret.data()).as(path + " " + number).isEqualTo(data);
+        }
+      }
+    }
+    return versions.size();
+  }
+
+  @Test
+  void destroyedSecretIsRecovered() throws InterruptedException {
+    mount(api, "secret", "2");
+    write(api, "secret/data/app/db", "old");
+    // A snapshot's time is rounded, so only keys show whether it has a write of the same second.
+    Thread.sleep(1_500);
+    CommandRunner cli = commandLine(newBucket("live"), variables());
+    Result taken = cli.run("snapshot");
+    assertThat(taken.exitCode()).as(taken.err()).isZero();
+
+    // Vault doesn't note when the settings were changed.
+    call(
+        "POST",
+        "secret/metadata/app/db",
+        Json.of("max_versions", 3, "custom_metadata", Json.of("a", "b")));
+    assertThat(cli.answer(answers("yes"), "recover", "secret/app/db").out())
+        .contains("change max_versions", "change custom_metadata", "Recovered");
+
+    call("DELETE", "secret/data/app/db", new JsonObject());
+    assertThat(cli.run("recover", "secret/app/db").out())
+        .as("without keys")
+        .contains("vault kv undelete -versions=1 secret/app/db");
+    call("DELETE", "secret/metadata/app/db", new JsonObject());
+    write(api, "secret/data/app/db", "wrong");
+
+    Result recovered = cli.answer(answers("yes"), "recover", "secret/app/db");
+    assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+    assertThat(recovered.out())
+        .contains("change password", "vault kv rollback -version=1 secret/app/db", "Recovered")
+        .doesNotContain("old", "wrong");
+    assertThat(api.get("secret/data/app/db").data().getAsJsonObject("data"))
+        .hasToString("{\"password\":\"old\"}");
+    assertThat(cli.answer(answers("yes"), "recover", "secret/app/db").out())
+        .contains("The same: 1", "Nothing was changed.");
+  }
+
+  /** It existed twice, and only for a short time. */
+  @Test
+  void secretThatTheNewestSnapshotLacksIsFoundInAnOlderOne() {
+    mount(api, "lost", "2");
+    write(api, "lost/data/app", "first");
+    Path first = api.snapshot(folder.resolve("first.snap"));
+    api.delete("lost/metadata/app");
+    Path without = api.snapshot(folder.resolve("without.snap"));
+    write(api, "lost/data/app", "second");
+    Path second = api.snapshot(folder.resolve("second.snap"));
+    api.delete("lost/metadata/app");
+    Map<String, String> bucket = newBucket("lost");
+    List<Path> days = List.of(first, without, second, without, without, without);
+    for (int day = 1; day <= days.size(); day++) {
+      put(bucket, "lost/2026110%dT000000Z.snap".formatted(day), days.get(day - 1));
+    }
+    CommandRunner cli = commandLine(bucket, variables());
+    List<String> answers = new ArrayList<>(answers("yes"));
+    answers.add("yes");
+    Result recovered = cli.answer(answers, "recover", "lost/app");
+    assertThat(recovered.out())
+        .as(recovered.err())
+        .contains(
+            "Search 5 older snapshots (1 MB), the newest first? [y/N]",
+            "Compared with the snapshot of ",
+            "Recovered lost/app.");
+    assertThat(recovered.err())
+        .contains("lost/app isn't in this snapshot", "Searching snapshot 3 of 5.")
+        .endsWith(
+            "Snapshot: s3://%s/lost/20261103T000000Z.snap\n"
+                .formatted(bucket.get("SNAPSHOT_BUCKET")));
+    assertThat(password(api, "lost/data/app")).isEqualTo("second");
+  }
+
+  /** The variables of two clusters are mixed up: VAULT_ADDR and CLUSTER_NAME don't match. */
+  @Test
+  void secretOfAnotherClusterIsAnnounced() {
+    try (LocalCluster production = LocalCluster.start(1)) {
+      BaoApi live = production.admin();
+      mount(live, "shared", "2");
+      write(live, "shared/data/app", "production");
+      mount(api, "shared", "2");
+      write(api, "shared/data/app", "staging");
+      Map<String, String> bucket = newBucket("staging");
+      Result taken = commandLine(bucket, variables()).run("snapshot");
+      assertThat(taken.exitCode()).as(taken.err()).isZero();
+      production.ca().writePem(folder.resolve("production.pem"));
+      CommandRunner cli =
+          commandLine(
+              bucket,
+              Map.of(
+                  "BAO_ADDR", production.vaultAddress(),
+                  "BAO_CACERT", folder.resolve("production.pem").toString(),
+                  "BAO_TOKEN", production.keys().rootToken()));
+
+      Result refused = cli.answer(answers("no"), "recover", "shared/app");
+      assertThat(refused.out())
+          .as(refused.err())
+          .containsSubsequence(
+              "comes from another cluster",
+              clusterId(api),
+              clusterId(live),
+              "address " + production.vaultAddress(),
+              "Write shared/app to " + production.vaultAddress());
+      assertThat(password(live, "shared/data/app")).isEqualTo("production");
+
+      cli.answer(answers("yes"), "recover", "shared/app");
+      assertThat(password(live, "shared/data/app")).isEqualTo("staging");
+    }
+  }
+
+  @Test
+  void secretIsNotWrittenToAnotherEngine() {
+    mount(api, "replaced", "2");
+    write(api, "replaced/data/app", "old");
+    String file = api.snapshot(folder.resolve("replaced.snap")).toString();
+    TestCommandLine cli = new TestCommandLine(variables());
+    for (String engine : List.of("KV v1", "transit")) {
+      api.delete("sys/mounts/replaced");
+      if (engine.equals("KV v1")) {
+        mount(api, "replaced", "1");
+      } else {
+        api.post("sys/mounts/replaced", json("{\"type\": \"transit\"}"));
+      }
+      assertThat(cli.run(answers("yes"), "recover", "replaced/app", "--snapshot", file))
+          .isEqualTo(ExitCode.FAILED);
+      assertThat(cli.err())
+          .contains("replaced/app was in KV v2, but replaced/ is " + engine + " now");
+      assertThat(api.statusOf("replaced/app")).contains(404);
+    }
+  }
+
+  /** Vault accepts deep nesting, and its answers must not look like a missing secret. */
+  @Test
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // The command reads single bytes.
+  void unversionedSecretIsOverwrittenOnlyOnRequest() {
+    mount(api, "plain", "1");
+    api.post("plain/app", nested("old"));
+    String file = api.snapshot(folder.resolve("plain.snap")).toString();
+    api.post("plain/app", nested("new"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    assertThat(cli.run(answers("yes"), "recover", "plain/app", "--snapshot", file))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("plain/app", "add --overwrite");
+    assertThat(api.get("plain/app").data()).isEqualTo(nested("new"));
+
+    InputStream lateAnswer =
+        new ByteArrayInputStream(
+            String.join("\n", answers("yes")).getBytes(StandardCharsets.UTF_8)) {
+          @Override
+          public synchronized int read() {
+            if (available() == "yes".length()) {
+              api.post("plain/app", nested("newer"));
+            }
+            return super.read();
+          }
+        };
+    cli.run(lateAnswer, "recover", "plain/app", "--snapshot", file, "--overwrite");
+    assertThat(cli.err()).contains("It has changed since you started");
+    assertThat(api.get("plain/app").data()).isEqualTo(nested("newer"));
+
+    cli.run(answers("yes"), "recover", "plain/app", "--snapshot", file, "--overwrite");
+    assertThat(cli.out())
+        .containsSubsequence("change password", "this can't be undone", "[y/N]", "Recovered");
+    assertThat(api.get("plain/app").data()).isEqualTo(nested("old"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2"})
+  void folderIsRecovered(String version) {
+    String engine = "folder" + version;
+    mount(api, engine, version);
+    String secrets = engine + (version.equals("2") ? "/data/" : "/");
+    List<String> names = List.of("a/one", "a/deep/w%C3%B6rt%20%27x%27", "a/changed", "a/same");
+    for (String name : names) {
+      write(api, secrets + name, "old");
+    }
+    write(api, secrets + "other", "old");
+    write(api, secrets + "a/deleted", "old");
+    api.delete(secrets + "a/deleted");
+    String file = api.snapshot(folder.resolve(engine + ".snap")).toString();
+    for (String name : names.subList(0, 2)) {
+      api.delete(secrets + name);
+    }
+    api.delete(secrets + "other");
+    write(api, secrets + "a/changed", "new");
+
+    TestCommandLine cli = new TestCommandLine(variables());
+    String path = engine + "/a/";
+    cli.run(answers("yes"), "recover", path, "--snapshot", file);
+    assertThat(cli.out())
+        .as(cli.err())
+        .contains("Missing in Vault: 2", "add --overwrite: 1\n", "The same: 1")
+        .contains("Write 2 entries", "Recovered 2 entries.");
+    for (String name : names.subList(0, 2)) {
+      assertThat(password(api, secrets + name)).isEqualTo("old");
+    }
+    assertThat(password(api, secrets + "a/changed")).isEqualTo("new");
+    for (String absent : List.of("other", "a/deleted")) {
+      assertThat(api.statusOf(secrets + absent)).contains(404);
+    }
+
+    cli.run(answers(""), "recover", path, "--snapshot", file);
+    assertThat(cli.out()).doesNotContain("Missing").contains("Nothing was changed.");
+    cli.run(answers("yes"), "recover", path, "--snapshot", file, "--overwrite");
+    assertThat(password(api, secrets + "a/changed")).isEqualTo("old");
+    cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file);
+    assertThat(cli.out())
+        .as("a secret with a slash")
+        .containsAnyOf("Recovered " + engine + "/other.", "The same: 0");
+
+    api.delete("sys/mounts/" + engine);
+    cli.run(answers("no"), "recover", engine + "/", "--snapshot", file);
+    assertThat(cli.out())
+        .contains("vault secrets enable -path=%s -version=%s kv".formatted(engine, version));
+    cli.run(answers("yes"), "recover", engine + "/", "--snapshot", file);
+    assertThat(cli.out()).as(cli.err()).contains("Recovered 6 entries.");
+  }
+
+  @Test
+  void onlyVersionIsOverwrittenOnlyOnRequest() {
+    mount(api, "single", "2");
+    api.post("single/config", json("{\"max_versions\": 1}"));
+    write(api, "single/data/app", "old");
+    String file = api.snapshot(folder.resolve("single.snap")).toString();
+    write(api, "single/data/app", "new");
+    TestCommandLine cli = new TestCommandLine(variables());
+    cli.run(answers("yes"), "recover", "single/app", "--snapshot", file);
+    assertThat(cli.err()).contains("single/app", "add --overwrite");
+    assertThat(password(api, "single/data/app")).isEqualTo("new");
+  }
+
+  /** The same forms as in {@code vault kv get}. */
+  @Test
+  void pathIsReadAsVaultDoes() {
+    mount(api, "spelling", "2");
+    write(api, "spelling/data/app", "old");
+    String file = api.snapshot(folder.resolve("spelling.snap")).toString();
+    TestCommandLine cli = new TestCommandLine(variables());
+    for (String path : List.of("spelling/app", "/spelling/app", "spelling/app/")) {
+      cli.run(answers("no"), "recover", path, "--snapshot", file);
+      assertThat(cli.out()).as(cli.err()).contains("The same: 1\nNothing was changed.");
+    }
+    for (String path : List.of("", "/", "missing", "spelling/data/app")) {
+      assertThat(cli.run(answers("no"), "recover", path, "--snapshot", file)).isNotZero();
+      assertThat(cli.err())
+          .containsAnyOf(
+              "Type a secret's path",
+              "missing isn't in this snapshot. Its engines and login methods are: ",
+              "but spelling/app is")
+          .doesNotContain("Internal error");
+    }
+  }
+
+  @Test
+  void pastedTextDoesNotAnswerTheQuestion() throws Exception {
+    mount(api, "pasted", "1");
+    api.post("pasted/app", nested("old"));
+    String file = api.snapshot(folder.resolve("pasted.snap")).toString();
+    api.post("pasted/app", nested("new"));
+    Map<String, String> environment = new HashMap<>(variables());
+    environment.put("PATH", System.getenv("PATH"));
+    String output =
+        new Terminal(folder, environment)
+            .run(
+                "'%s/bin/java' -jar '%s' recover pasted/app --overwrite --snapshot '%s' || true"
+                    .formatted(
+                        System.getProperty("java.home"), InstalledTools.commandLineJar(), file),
+                text ->
+                    text.endsWith("key 1 of 2 (hidden): ")
+                        ? String.join("\n", answers("yes"))
+                        : text.matches("(?s).*Write \\S+ to \\S+\\? ") ? "no" : "");
+    assertThat(output).contains("Nothing was changed.");
+    assertThat(api.get("pasted/app").data()).isEqualTo(nested("new"));
+  }
+
+  /** Otherwise, the writer of one secret could change what an administrator confirms. */
+  @Test
+  void secretCantChangeTheTextOfTheQuestion() throws Exception {
+    mount(api, "hostile", "1");
+    String value = "one\ntwo\u001b[2K\u009b1A";
+    JsonObject secret = new JsonObject();
+    secret.addProperty("user\r\u001b[2K\nWrite them to https://staging? [y/N]", value);
+    secret.addProperty("plain", value);
+    api.post("hostile/app", secret);
+    String file = api.snapshot(folder.resolve("hostile.snap")).toString();
+    api.post("hostile/app", json("{\"other\": 1}"));
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    cli.run(answers("no"), "recover", "hostile/app", "--snapshot", file, "--overwrite");
+    assertThat(cli.out())
+        .contains("    add user\\u000d\\u001b[2K\\u000aWrite them to https://staging? [y/N]\n")
+        .doesNotContain("\r", "\u001b", "\nWrite them to");
+    for (String format : List.of("table", "json")) {
+      cli.run(answers(""), "kv", "get", "hostile/app", "--snapshot", file, "--format", format);
+      assertThat(cli.out()).contains("two\\u001b[2K\\u009b1A").doesNotContain("\nWrite them to");
+    }
+    cli.run(answers(""), "kv", "get", "hostile/app", "--snapshot", file, "--field", "plain");
+    assertThat(cli.out()).as("for programs").isEqualTo(value + "\n");
+
+    Files.write(folder.resolve("keys"), answers(""));
+    String get =
+        "'%s/bin/java' -jar '%s' kv get hostile/app --field plain --snapshot '%s' <keys"
+            .formatted(System.getProperty("java.home"), InstalledTools.commandLineJar(), file);
+    Terminal terminal = new Terminal(folder, Map.of("PATH", System.getenv("PATH")));
+    assertThat(terminal.run(get + "\n" + get + " >value", _ -> ""))
+        .contains("one\r\ntwo\\u001b[2K\\u009b1A");
+    assertThat(folder.resolve("value")).hasContent(value);
+  }
+
+  @Test
+  void awsKmsOpensSnapshot() throws IOException, InterruptedException {
+    try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+      Result read =
+          new CommandLineProcess(folder, kms.environment())
+              .run(
+                  "kv",
+                  "list",
+                  "--snapshot",
+                  OpenableSnapshots.file("awskms.snap").toAbsolutePath().toString());
+      assertThat(read.out()).as(read.err()).contains("secret/a/b");
+      assertThat(read.err()).contains("KMS key arn:aws:kms:eu-central-1:111122223333:key/");
+    }
+  }
+
+  /** Whoever can write to the bucket can encrypt a snapshot with a KMS key of another account. */
+  @Test
+  void snapshotWithAnotherKmsKeyNeedsConsent() throws IOException {
+    Map<String, String> bucket = new HashMap<>(newBucket("kms"));
+    put(bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("vault-1.15.3-awskms.snap"));
+    put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+    try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+      bucket.putAll(kms.environment());
+      CommandLineProcess cli =
+          new CommandLineProcess(folder, commandLine(bucket, variables()).variables());
+
+      Result refused = cli.answer(List.of("no"), "recover", "secret/a/b");
+
+      assertThat(refused.out())
+          .as(refused.err())
+          .containsSubsequence("another key", ":111122223333:", ":000000000000:", "[y/N]");
+      assertThat(refused.err()).doesNotContain("Decrypting");
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(cli.answer(answers(""), "restore", "newest", "--move").out())
+          .contains("another key");
+      assertThat(cli.answer(List.of("yes", "no"), "recover", "secret/a/b").out())
+          .contains("Missing in Vault");
+
+      put(bucket, "kms/20261103T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+      assertThat(cli.answer(List.of("no"), "recover", "secret/a/b").out())
+          .contains("Missing in Vault")
+          .doesNotContain("another key");
+    }
+  }
+
+  static void put(Map<String, String> bucket, String key, Path file) {
+    LocalAws.shared()
+        .s3()
+        .putObject(request -> request.bucket(bucket.get("SNAPSHOT_BUCKET")).key(key), file);
+  }
+
+  static Map<String, String> newBucket(String cluster) {
+    String bucket = "recover-" + UUID.randomUUID();
+    LocalAws.shared().createBucket(bucket);
+    return Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", cluster);
+  }
+
+  private static CommandRunner commandLine(Map<String, String> bucket, Map<String, String> vault) {
+    Map<String, String> variables = new HashMap<>(bucket);
+    variables.putAll(vault);
+    return new CommandRunner(variables);
+  }
+
+  private static Map<String, String> variables() {
+    return Map.of(
+        "VAULT_ADDR", openBao.vaultAddress(),
+        "VAULT_CACERT", folder.resolve("ca.pem").toString(),
+        "VAULT_TOKEN", openBao.keys().rootToken());
+  }
+
+  /** Returns the unseal keys, followed by the answer to the question. */
+  private static List<String> answers(String answer) {
+    List<String> answers =
+        new ArrayList<>(openBao.keys().unsealKeys().subList(0, openBao.keys().threshold()));
+    answers.add(answer);
+    return answers;
+  }
+
+  private static String clusterId(BaoApi cluster) {
+    return cluster.get("sys/seal-status").body().get("cluster_id").getAsString();
+  }
+
+  private static String password(BaoApi cluster, String path) {
+    return cluster.get(path).data().getAsJsonObject("data").get("password").getAsString();
+  }
+
+  private static JsonObject nested(String password) {
+    String text = "{\"password\": \"" + password + "\", \"deep\": ";
+    return json(text + "[".repeat(290) + "]".repeat(290) + "}");
+  }
+
+  private static JsonObject json(String text) {
+    return Json.object(text).orElseThrow();
+  }
+
+  static void mount(BaoApi api, String path, String version) {
+    JsonObject options = new JsonObject();
+    options.addProperty("version", version);
+    JsonObject body = new JsonObject();
+    body.addProperty("type", "kv");
+    body.add("options", options);
+    api.post("sys/mounts/" + path, body);
+    if (version.equals("2")) {
+      Waiting.until(
+          path + ": KV v2 answers",
+          Duration.ofSeconds(30),
+          () -> api.statusOf(path + "/config").equals(Optional.of(200)));
+    }
+  }
+
+  private static void write(BaoApi api, String path, String password) {
+    api.post(
+        path,
+        JsonParser.parseString("{\"data\": {\"password\": \"" + password + "\"}}")
+            .getAsJsonObject());
+  }
+
+  private static BaoAnswer call(String method, String path, JsonObject body) {
+    return api.call(method, encode(path), Optional.of(body).filter(json -> !json.isEmpty()));
+  }
+
+  private static String encode(String path) {
+    try {
+      return new URI(null, null, "/" + path, null).toASCIIString().substring(1);
+    } catch (URISyntaxException impossible) {
+      throw new IllegalArgumentException(impossible);
+    }
+  }
+}

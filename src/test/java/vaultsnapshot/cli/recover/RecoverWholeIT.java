@@ -1,0 +1,470 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.WritingClient;
+import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Waiting;
+
+/** Brings a login method back to a single node, while something goes wrong. */
+final class RecoverWholeIT {
+  private static final String ADMIN =
+      "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }";
+
+  @TempDir private static Path folder;
+  private static LocalCluster cluster;
+  private static BaoApi api;
+  private static Path snapshot;
+  private static JsonObject quotaConfig;
+  private static JsonObject ownLimit;
+
+  private TestCommandLine cli = new TestCommandLine(variables(Map.of()));
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(1);
+    api = cluster.admin();
+    cluster.ca().writePem(folder.resolve("ca.pem"));
+    RecoverIT.mount(api, "busy", "1");
+    api.post(
+        "sys/quotas/rate-limit/busy", json("{'path': 'busy/', 'rate': 5000, 'block_interval': 2}"));
+    api.post("sys/auth/userpass", json("{'type': 'userpass'}"));
+    api.post("sys/auth/jwt", json("{'type': 'jwt'}"));
+    api.post("busy/lost", json("{'a': 1}"));
+    api.post("auth/userpass/users/ann", json("{'password': 'secret'}"));
+    api.post("auth/userpass/users/bob", json("{'password': 'secret'}"));
+    snapshot = api.snapshot(folder.resolve("older.snap"));
+    api.delete("busy/lost");
+    api.post("sys/rotate");
+    api.post(
+        "sys/quotas/config",
+        json(
+            "{'rate_limit_exempt_paths': ['sys/health', 'busy/'], 'enable_rate_limit_response_headers': true}"));
+    quotaConfig = api.get("sys/quotas/config").data();
+    ownLimit = api.get("sys/quotas/rate-limit/busy").data();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void loseTheLoginMethod() {
+    api.delete("sys/auth/userpass");
+  }
+
+  @AfterEach
+  void pauseHasEnded() throws IOException {
+    Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(cli.out());
+    if (backup.find()) {
+      Files.delete(Path.of(backup.group(1)));
+    }
+    assertOwnLimits();
+  }
+
+  private static void assertOwnLimits() {
+    assertThat(api.list("sys/quotas/rate-limit")).containsExactly("busy");
+    assertThat(api.get("sys/quotas/rate-limit/busy").data()).isEqualTo(ownLimit);
+    assertThat(api.get("sys/quotas/config").data()).isEqualTo(quotaConfig);
+  }
+
+  /** Nobody has used the one request that the rate limit allows. */
+  @Test
+  @Tag("both-products")
+  void writeThatPassesThePauseIsKeptAndTheBackupHasNoPause() {
+    cli.when(Stage.SENDING, () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
+
+    assertThat(recover()).as(cli::err).isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence(
+            "auth/userpass/ (userpass)",
+            StageTexts.stage(Stage.REPEATING),
+            "Recovered auth/userpass/.");
+    assertThat(annCanLogIn()).isTrue();
+    assertThat(api.list("busy")).contains("late");
+    assertOwnLimits();
+
+    api.restore(
+        Path.of(cli.out().replaceFirst("(?s).*vault-snapshot restore '?([^'\n]+).*", "$1")), false);
+    Waiting.until(
+        "the backup's data",
+        Duration.ofMinutes(1),
+        () -> api.statusOf("auth/userpass/users/ann").equals(Optional.of(404)));
+    assertThat(api.list("busy")).contains("late");
+  }
+
+  @Test
+  void writesAreOnlyLostOnRequest() {
+    cli.when(Stage.SENDING, () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
+
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("was not changed", "--allow-lost-writes");
+    assertThat(annCanLogIn()).isFalse();
+
+    assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
+    assertThat(cli.out()).contains("but other writes are lost", "that are lost: 1\n");
+  }
+
+  @Test
+  void interruptionEndsThePause() {
+    cli.when(Stage.SENDING, () -> Thread.currentThread().interrupt());
+
+    assertThat(recover()).isNotZero();
+
+    assertThat(cli.err()).contains("was not changed", "Interrupted");
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  /** The pause is stored, so it outlasts a restart. */
+  @Test
+  void pauseEndsWhenTheConnectionIsBack() {
+    LocalNode node = cluster.leader();
+    cli.when(Stage.SENDING, node::kill);
+    cli.when(
+        Stage.WAITING_FOR_NODE,
+        () -> {
+          if (!node.isRunning()) {
+            cluster.startNode(node);
+          }
+        });
+
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.out()).contains("The pause has ended.");
+  }
+
+  /** Vault writes this setting after it has asked the slow provider. */
+  @Test
+  @Tag("both-products")
+  void slowWriteIsKept() throws Exception {
+    CountDownLatch asked = new CountDownLatch(1);
+    HttpServer provider =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    String address = "http://127.0.0.1:" + provider.getAddress().getPort();
+    provider.createContext(
+        "/",
+        exchange -> {
+          asked.countDown();
+          LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
+          exchange.sendResponseHeaders(200, 0);
+          exchange
+              .getResponseBody()
+              .write(Json.of("issuer", address).toString().getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    provider.start();
+    FutureTask<BaoAnswer> write =
+        new FutureTask<>(() -> api.post("auth/jwt/config", Json.of("oidc_discovery_url", address)));
+    cli.when(
+        Stage.PAUSING,
+        () -> {
+          Thread.ofPlatform().start(write);
+          Waiting.until("the slow request", Duration.ofMinutes(1), () -> asked.getCount() == 0);
+        });
+    try {
+      assertThat(recover()).as(cli::err).isZero();
+    } finally {
+      provider.stop(0);
+    }
+    assertThat(write.get().isSuccess()).isTrue();
+    assertThat(api.get("auth/jwt/config").data().get("oidc_discovery_url").getAsString())
+        .isEqualTo(address);
+    assertThat(cli.out()).contains("POST auth/jwt/config");
+  }
+
+  @Test
+  @Tag("both-products")
+  void openMonitorIsNamedBeforeThePause() throws Exception {
+    try (InputStream monitor = api.open("sys/monitor")) {
+      cli.when("GET sys/monitor", () -> Thread.currentThread().interrupt());
+      assertThat(recover()).isNotZero();
+      assertThat(monitor).isNotNull();
+    }
+    assertThat(cli.out()).contains("The clients were not paused.");
+  }
+
+  @Test
+  @Tag("both-products")
+  void pauseOfAKilledCommandIsFoundAndEndedAlsoInABackup(@TempDir Path programs) throws Exception {
+    new BaoSetup(api).policy("admin", ADMIN);
+    String token = newToken("admin");
+    CommandLineProcess.Running running =
+        new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
+    Waiting.until(
+        "the pause",
+        Duration.ofMinutes(1),
+        () -> api.statusOf("sys/mounts").equals(Optional.of(429)));
+    running.process().destroyForcibly().waitFor();
+    String paused = api.snapshot(folder.resolve("paused.snap")).toString();
+    TestCommandLine colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
+
+    // 'vault login' needs the first path. The wait above has used the one request that passes.
+    for (String path : List.of("auth/token/lookup-self", "sys/in-flight-req")) {
+      assertThat(api.withToken(token).statusOf(path)).as(path).hasValue(200);
+    }
+    for (String[] command : List.of(arguments(), new String[] {"restore", paused})) {
+      assertThat(colleague.run(keys(), command)).isEqualTo(ExitCode.FAILED);
+      assertThat(colleague.err())
+          .contains("(token 'root') began at 20", "vault-snapshot end-pause");
+    }
+    assertThat(colleague.run(List.of("no"), "end-pause")).isEqualTo(ExitCode.FAILED);
+    assertThat(api.statusOf("sys/mounts")).hasValue(429);
+    assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+    assertThat(colleague.out()).contains("whether the data is back");
+    assertThat(colleague.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
+    assertOwnLimits();
+
+    assertThat(colleague.run(keys(), "diff", paused)).as(colleague::err).isZero();
+    assertThat(colleague.out() + colleague.err())
+        .contains("Rate limit quotas aren't compared")
+        .doesNotContain("sys/quotas");
+
+    assertThat(colleague.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
+        .as(colleague::err)
+        .isZero();
+    assertThat(colleague.out()).contains("had paused the clients. The pause has ended.");
+    assertOwnLimits();
+
+    String later = newToken("admin");
+    TestCommandLine lockedOut = new TestCommandLine(variables(Map.of("VAULT_TOKEN", later)));
+    assertThat(lockedOut.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
+    assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+
+    Path program =
+        Files.createSymbolicLink(
+            programs.resolve(Product.chosen().program().getFileName()), Product.chosen().program());
+    TestCommandLine opener =
+        new TestCommandLine(Map.of("PATH", programs + ":" + System.getenv("PATH")));
+    String twice = "for i in 1 2; do \"$0\" secrets list >/dev/null || exit; done";
+    assertThat(opener.run(keys(), "open", paused, "--", "sh", "-c", twice, program.toString()))
+        .as(opener::err)
+        .isZero();
+  }
+
+  @Test
+  void noStopsEverything() {
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("no")).toList();
+    assertThat(cli.run(answers, arguments("busy/lost"))).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.out())
+        .containsSubsequence(
+            "busy/lost", "auth/userpass/ (userpass)", "[y/N]", "Nothing was changed.");
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  @Test
+  void refusedHostNameAndDryRunWriteNoItemEither() {
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+    String[] command = {
+      "recover", "busy/lost", "auth/userpass/", "--snapshot", snapshot.toString()
+    };
+    assertThat(cli.run(answers, command)).isEqualTo(ExitCode.USAGE);
+
+    assertThat(recover("busy/lost", "--dry-run")).as(cli::err).isZero();
+    assertThat(cli.out())
+        .contains("busy/lost", "auth/userpass/ (userpass)", CommandContext.DRY_RUN);
+
+    assertThat(api.statusOf("busy/lost")).hasValue(404);
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  @Test
+  void planWarnsIfTheTokenCantSeeRunningRequests() {
+    assertThat(recover("--dry-run")).as(cli::err).isZero();
+    assertThat(cli.out()).doesNotContain("Warning");
+
+    new BaoSetup(api)
+        .policy("blind", ADMIN + "\npath \"sys/in-flight-req\" { capabilities = [\"deny\"] }");
+    cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", newToken("blind"))));
+
+    assertThat(recover("--dry-run")).as(cli::err).isZero();
+    assertThat(cli.out()).containsSubsequence("Warning: A slow request", "sys/in-flight-req");
+  }
+
+  /** Today's keys decrypt the other entries, and anybody can compute the plain checksums. */
+  @Test
+  void archiveWithoutOneOfItsUsersIsRefused() throws IOException {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    byte[] sealedSums;
+    try (EntryReader reader = new EntryReader(Files.newInputStream(snapshot))) {
+      while (reader.next("")) {
+        if (!reader.key().endsWith("/user/bob")) {
+          state.writeBytes(
+              SyntheticSnapshot.entry(
+                  reader.key().getBytes(StandardCharsets.UTF_8), reader.value()));
+        }
+      }
+      reader.archive().readSums();
+      sealedSums = reader.archive().readSealedSums();
+    }
+    byte[] archive = new ArchiveBuilder().state(state.toByteArray()).sealed(sealedSums).build();
+    String changed = Files.write(folder.resolve("changed.snap"), archive).toString();
+
+    int exitCode =
+        cli.run(
+            keys(),
+            "recover",
+            "--whole",
+            "auth/userpass/",
+            "--snapshot",
+            changed,
+            "--confirm",
+            "127.0.0.1");
+
+    assertThat(exitCode).isNotZero();
+    assertThat(cli.err())
+        .containsPattern("changed after the cluster wrote it|somebody has changed it");
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  @Test
+  void yesIsNotEnough() {
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+
+    assertThat(cli.run(answers, "recover", "auth/userpass", "--snapshot", snapshot.toString()))
+        .isEqualTo(ExitCode.USAGE);
+
+    assertThat(cli.out()).contains("work again", "The cluster pauses").doesNotContain("Pausing");
+    assertThat(cli.err()).contains("--confirm");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1h, lacks the capability 'delete'", "5m, could expire"})
+  void tokenThatCouldNotEndThePauseIsRefused(String life, String message) {
+    JsonObject policy = new JsonObject();
+    policy.addProperty(
+        "policy",
+        "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"list\", \"sudo\"] }");
+    api.post("sys/policies/acl/no-delete", policy);
+    JsonObject token =
+        api.post(
+                "auth/token/create",
+                json("{'policies': ['no-delete'], 'ttl': '%s'}".formatted(life)))
+            .auth();
+    cli =
+        new TestCommandLine(
+            variables(Map.of("VAULT_TOKEN", token.get("client_token").getAsString())));
+
+    assertThat(recover()).isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err()).contains(message);
+  }
+
+  @Test
+  void emptyMethodInTheNewestSnapshotLeadsToAnOlderOne() {
+    api.post("sys/auth/userpass", json("{'type': 'userpass', 'local': true}"));
+    Map<String, String> bucket = RecoverIT.newBucket("prod");
+    RecoverIT.put(bucket, "prod/20261101T000000Z.snap", snapshot);
+    RecoverIT.put(bucket, "prod/20261102T000000Z.snap", api.snapshot(folder.resolve("empty.snap")));
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+
+    try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
+      CommandLineProcess.Result result =
+          new CommandLineProcess(folder, variables(bucket))
+              .answer(answers, "recover", "auth/userpass/", "--confirm", "127.0.0.1");
+
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(result.err()).contains("auth/userpass/ is empty in this snapshot.");
+      client.assertNothingIsLost(api);
+    }
+    assertThat(annCanLogIn()).isTrue();
+    assertThat(recover()).as(cli::err).isZero();
+    assertThat(cli.out()).contains("The same: 2", "Nothing was changed.");
+    assertThat(recover("--whole")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
+  }
+
+  private static String newToken(String policy) {
+    return api.post("auth/token/create", Json.of("policies", List.of(policy)))
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+
+  private static boolean annCanLogIn() {
+    return api.call("POST", "auth/userpass/login/ann", Optional.of(json("{'password': 'secret'}")))
+        .isSuccess();
+  }
+
+  private int recover(String... options) {
+    return cli.run(keys(), arguments(options));
+  }
+
+  private static String[] arguments(String... options) {
+    return Stream.concat(
+            Stream.of(
+                "recover",
+                "auth/userpass/",
+                "--snapshot",
+                snapshot.toString(),
+                "--confirm",
+                "127.0.0.1"),
+            Stream.of(options))
+        .toArray(String[]::new);
+  }
+
+  private static List<String> keys() {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  private static Map<String, String> variables(Map<String, String> others) {
+    Map<String, String> variables = new HashMap<>(others);
+    variables.put("VAULT_ADDR", cluster.vaultAddress());
+    variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
+    variables.putIfAbsent("VAULT_TOKEN", cluster.keys().rootToken());
+    return variables;
+  }
+
+  private static JsonObject json(String text) {
+    return JsonParser.parseString(text).getAsJsonObject();
+  }
+}

@@ -1,0 +1,368 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Relay;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * Restores snapshots into right and wrong clusters. The tests leave the data of both clusters as it
+ * was.
+ */
+@Tag("both-products")
+final class RestoreIT {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final String HOST = "127.0.0.1";
+  private static final Map<String, String> OLD = Map.of("password", "old");
+  private static final Map<String, String> NEW = Map.of("password", "new");
+
+  @TempDir private static Path folder;
+  private static final String BUCKET = "restore-" + UUID.randomUUID();
+
+  /** Has the same key for auto-unseal as staging, so that it accepts staging's snapshots. */
+  private static LocalCluster production;
+
+  private static LocalCluster staging;
+  private static Path stagingSnapshot;
+
+  @BeforeAll
+  static void start() throws IOException {
+    LocalAws.shared().createBucket(BUCKET);
+    production = LocalCluster.start(3, "staging-key");
+    new BaoSetup(production.admin()).kv("app").write("db", OLD);
+    staging = LocalCluster.start(1, "staging-key");
+    KvStore store = new BaoSetup(staging.admin()).kv("test");
+    for (int i = 0; i < 26; i++) {
+      store.write("large/" + i, Map.of("text", "x".repeat(700_000)));
+    }
+    Result taken = cli(staging, "staging").run("snapshot", "--json");
+    assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
+    String key = new Gson().fromJson(taken.out(), JsonObject.class).get("key").getAsString();
+    stagingSnapshot = folder.resolve("staging.snap");
+    LocalAws.shared().s3().getObject(get -> get.bucket(BUCKET).key(key), stagingSnapshot);
+  }
+
+  @AfterAll
+  static void stop() {
+    production.close();
+    staging.close();
+  }
+
+  /** After a restart, it takes some seconds until the leader knows a node's address. */
+  @BeforeEach
+  void awaitAllNodes() {
+    awaitAllNodes(production.keys().rootToken());
+  }
+
+  @Test
+  void snapshotOfAnotherClusterNeedsTheHostName() {
+    List<String> stored = keys();
+    CommandRunner wrongVariable = cli(production, "staging");
+
+    Result fromS3 = wrongVariable.run("restore", "newest", "--confirm", "staging");
+    assertThat(fromS3.exitCode()).as(fromS3.err()).isEqualTo(ExitCode.USAGE);
+    assertThat(fromS3.out())
+        .contains(
+            "The snapshot comes from another cluster: the cluster at " + staging.vaultAddress(),
+            "Check VAULT_ADDR and CLUSTER_NAME (staging)",
+            production.leader().address().toString(),
+            "secrets engines app/");
+    assertThat(fromS3.err()).contains("expected '127.0.0.1'", "The cluster was not changed");
+    assertThat(wrongVariable.run("restore", "newest", "--confirm", "typed-key").err())
+        .contains("Wrong host name")
+        .doesNotContain("typed-key");
+
+    Result fromFile =
+        wrongVariable.run("restore", stagingSnapshot.toString(), "--confirm", "staging");
+    assertThat(fromFile.exitCode()).as(fromFile.err()).isEqualTo(ExitCode.USAGE);
+    assertThat(fromFile.out())
+        .contains("another cluster: nodes " + staging.leader().clusterAddress())
+        .containsPattern("Taken +20\\d\\d-");
+
+    Result dry =
+        cli(production, "production")
+            .run("restore", stagingSnapshot.toString(), "--move", "--dry-run");
+    assertThat(dry.exitCode()).as(dry.err()).isZero();
+    assertThat(dry.out())
+        .contains("Data now", CommandContext.DRY_RUN)
+        .doesNotContain("this is a move");
+    checkEveryNode(production.keys().rootToken(), "app/db", 200);
+    assertThat(keys()).as("no backup of production in staging's folder").isEqualTo(stored);
+  }
+
+  @Test
+  void sameKeyNeedsNoPermissionToUseIt() throws IOException {
+    try (RefusingPort kms = new RefusingPort()) {
+      Map<String, String> variables =
+          Map.of(
+              "AWS_ENDPOINT_URL_KMS",
+              kms.address().toString(),
+              "VAULT_ADDR",
+              production.vaultAddress(),
+              "VAULT_CACERT",
+              production.ca().writePem(folder.resolve("ca.pem")).toString(),
+              "VAULT_TOKEN",
+              production.keys().rootToken());
+      String plan =
+          new CommandLineProcess(folder, variables)
+              .run("restore", stagingSnapshot.toString())
+              .out();
+      assertThat(plan).contains("replace this cluster's own, also its root tokens");
+      assertThat(plan.contains("standbys contact them"))
+          .isEqualTo(Product.chosen() == Product.VAULT);
+    }
+  }
+
+  /**
+   * Staging still runs. If the snapshot wasn't rewritten, Vault's standbys would leave production.
+   */
+  @Test
+  void restoreOfAnotherClusterCanBeUndone() {
+    Result done =
+        cli(production, "production").run("restore", stagingSnapshot.toString(), "--confirm", HOST);
+    assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+    assertThat(done.out())
+        .as("a script's restore is a move")
+        .containsSubsequence("this is a move", "add --copy", "add --move");
+    assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
+    restartNodes(done.out(), staging.keys().rootToken());
+    checkEveryNode(staging.keys().rootToken(), "test/large/0", 200);
+
+    Result copy =
+        cli(production, production.leader().address(), "staging", staging.keys().rootToken())
+            .run("restore", "newest", "--confirm", "staging");
+    assertThat(copy.exitCode()).as(copy.err()).isEqualTo(ExitCode.USAGE);
+    assertThat(copy.out())
+        .contains("was taken on other nodes: " + staging.leader().clusterAddress());
+
+    String undo =
+        find("vault-snapshot restore (s3://\\S+/production/\\S+-before-restore.snap)", done.out());
+    Result undone =
+        cli(production, production.leader().address(), "corrected", staging.keys().rootToken())
+            .run("restore", undo, "--confirm", HOST);
+    assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
+    restartNodes(undone.out(), production.keys().rootToken());
+    checkEveryNode(production.keys().rootToken(), "app/db", 200);
+  }
+
+  /** OpenBao's standbys decide with the policies from before the restore until they restart. */
+  @Test
+  void everyNodeUsesRestoredPoliciesAfterThePrintedSteps() {
+    BaoSetup setup = new BaoSetup(production.admin());
+    setup.policy("reader", "path \"app/*\" { capabilities = [\"read\"] }");
+    JsonObject reader = new JsonObject();
+    reader.add("policies", new Gson().toJsonTree(List.of("reader")));
+    String token =
+        production
+            .admin()
+            .post("auth/token/create", reader)
+            .auth()
+            .get("client_token")
+            .getAsString();
+    assertThat(cli(production, "production").run("snapshot").exitCode()).isZero();
+    setup.policy("reader", "path \"app/*\" { capabilities = [\"deny\"] }");
+    checkEveryNode(token, "app/db", 403);
+    new KvStore(production.admin(), "app").write("db", NEW);
+
+    try (Relay tunnel = Relay.to(production.leader().address())) {
+      Result done =
+          cli(production, tunnel.address(), "production", production.keys().rootToken())
+              .run("restore", "newest", "--confirm", "production");
+      assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(done.out()).doesNotContain(tunnel.address().toString());
+      assertThat(done.out().contains("must first run and catch up"))
+          .isEqualTo(Product.chosen() == Product.OPENBAO);
+      restartNodes(done.out(), production.keys().rootToken());
+    }
+    checkEveryNode(token, "app/db", 200);
+    assertThat(new KvStore(production.admin(), "app").read("db")).isEqualTo(Optional.of(OLD));
+  }
+
+  @Test
+  void failedRestoreIsReported() {
+    LocalNode leader = production.leader();
+    leader.limitFileSize(20_000_000);
+
+    Result failed =
+        cli(production, "production").run("restore", stagingSnapshot.toString(), "--confirm", HOST);
+
+    assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
+    assertThat(failed.out()).doesNotContain("Restored");
+    assertThat(failed.err())
+        .contains(leader.address() + " couldn't apply the snapshot", "still has its old data");
+    leader.kill();
+    production.startNode(leader);
+    checkEveryNode(production.keys().rootToken(), "app/db", 200);
+  }
+
+  @Test
+  void failedRestoreOfTheOnlyNodeIsUnclear() {
+    try (LocalCluster single = LocalCluster.start(1, "staging-key")) {
+      single.leader().limitFileSize(20_000_000);
+      Result failed =
+          new CommandLineProcess(folder, cli(single, "single").variables())
+              .run("restore", stagingSnapshot.toString(), "--confirm", "single");
+      assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
+      assertThat(failed.err())
+          .contains("It is unclear whether the cluster was changed", "log says why");
+    }
+  }
+
+  @Test
+  void newClusterOptionRefusesClusterInUse() {
+    String foreign = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
+    Result refused =
+        cli(staging, "production").run("restore", foreign, "--new-cluster", "--confirm", HOST);
+    assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err())
+        .contains(staging.vaultAddress() + " isn't new", "secrets engines test/", "VAULT_ADDR");
+  }
+
+  /** Docker Compose creates such names, and Java's {@code URI} has no host for them. */
+  @Test
+  void hostNameMayHaveAnUnderscore() {
+    try (LocalCluster named =
+        LocalCluster.startAdvertising(URI.create("https://vault_1.invalid:8200"), 1)) {
+      Result asked = cli(named, "new").run("restore", stagingSnapshot.toString(), "--new-cluster");
+      assertThat(asked.err()).contains("add --confirm vault_1.invalid");
+    }
+  }
+
+  @Test
+  void otherSealIsExplained() {
+    try (LocalCluster shamir = LocalCluster.start(1)) {
+      LocalNode node = shamir.leader();
+      CommandRunner cli = cli(shamir, "new");
+      List<String> stored = keys();
+      Result refused = cli.run("restore", stagingSnapshot.toString(), "--confirm", HOST);
+      assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
+      assertThat(refused.err()).contains("--copy or --move");
+      assertThat(keys()).isEqualTo(stored);
+
+      Result done =
+          cli.run("restore", stagingSnapshot.toString(), "--new-cluster", "--confirm", "new");
+      assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
+      String seal =
+          Product.chosen() == Product.VAULT
+              ? "'awskms' with the key " + LocalAws.shared().kmsKey("staging-key")
+              : "'static' with the key staging-key";
+      assertThat(done.out())
+          .contains("Needed    Set the seal " + seal, "1. Set the seal " + seal)
+          .doesNotContain("Restored");
+      node.kill();
+      node.configure(List.of(), "staging-key");
+      node.start();
+      assertThat(shamir.admin().withToken(staging.keys().rootToken()).statusOf("test/large/0"))
+          .isEqualTo(Optional.of(200));
+    }
+  }
+
+  /**
+   * Restarts the nodes in the order that the command printed.
+   *
+   * @param token a root token of the restored data
+   */
+  private static void restartNodes(String output, String token) {
+    List<URI> printed =
+        Pattern.compile("-address=(\\S+)")
+            .matcher(output)
+            .results()
+            .map(match -> URI.create(match.group(1)))
+            .toList();
+    assertThat(printed).containsExactlyInAnyOrderElementsOf(production.addresses());
+    for (URI address : printed) {
+      LocalNode node =
+          production.nodes().stream()
+              .filter(each -> each.address().equals(address))
+              .findFirst()
+              .orElseThrow();
+      node.kill();
+      production.startNode(node);
+    }
+    awaitAllNodes(token);
+  }
+
+  private static void awaitAllNodes(String token) {
+    Waiting.until("a list of all nodes", LIMIT, () -> listsAllNodes(token));
+  }
+
+  private static boolean listsAllNodes(String token) {
+    BaoAnswer answer =
+        production.leader().api().withToken(token).call("GET", "sys/ha-status", Optional.empty());
+    return answer.isSuccess()
+        && production.addresses().stream()
+            .allMatch(address -> answer.body().toString().contains(address.toString()));
+  }
+
+  private static void checkEveryNode(String token, String path, int status) {
+    for (LocalNode node : production.nodes()) {
+      Waiting.until(
+          path + " on " + node.id(),
+          LIMIT,
+          () -> node.api().withToken(token).statusOf(path).equals(Optional.of(status)));
+    }
+  }
+
+  private static String find(String pattern, String text) {
+    var matcher = Pattern.compile(pattern).matcher(text);
+    assertThat(matcher.find()).as(text).isTrue();
+    return matcher.group(1);
+  }
+
+  private static CommandRunner cli(LocalCluster cluster, String name) {
+    return cli(cluster, cluster.leader().address(), name, cluster.keys().rootToken());
+  }
+
+  private static CommandRunner cli(LocalCluster cluster, URI address, String name, String token) {
+    return new CommandRunner(
+        Map.of(
+            "SNAPSHOT_BUCKET",
+            BUCKET,
+            "CLUSTER_NAME",
+            name,
+            "VAULT_ADDR",
+            address.toString(),
+            "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN",
+            token));
+  }
+
+  private static List<String> keys() {
+    return LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).contents().stream()
+        .map(S3Object::key)
+        .toList();
+  }
+}

@@ -1,0 +1,330 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.FakeKms;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.servers.BaoAnswer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.ClusterKeys;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.SampleData;
+import vaultsnapshot.support.servers.Waiting;
+
+/** Clusters take snapshots of clusters with other unseal keys, and keep their own keys. */
+@Tag("both-products")
+final class RewrittenRestoreIT {
+  private static final Map<String, String> VALUE = Map.of("value", "original");
+
+  @TempDir private static Path folder;
+  private static final String BUCKET = "rewritten-" + UUID.randomUUID();
+
+  private static final Map<String, String> BUCKET_SETTINGS =
+      Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "target");
+
+  private static final String SEAL_KEY = "seal-key";
+
+  /** What an administrator types for auto-unseal. Vault uses AWS KMS, which needs nothing. */
+  private static final List<String> TYPED_SEAL_KEY =
+      Product.chosen() == Product.VAULT ? List.of() : List.of(LocalNode.sealKey(SEAL_KEY));
+
+  private static LocalCluster original;
+  private static SampleData data;
+  private static String snapshot;
+
+  @BeforeAll
+  static void start() {
+    LocalAws.shared().createBucket(BUCKET);
+    original = LocalCluster.start(1);
+    data = SampleData.create(original.admin());
+    snapshot = original.admin().snapshot(folder.resolve("original.snap")).toString();
+  }
+
+  @AfterAll
+  static void stop() {
+    original.close();
+  }
+
+  @Test
+  void clusterKeepsItsKeysAndRootTokenAndTakesItsDataBackWithoutBucket() {
+    try (LocalCluster target = LocalCluster.start(3)) {
+      new BaoSetup(target.admin()).kv("present").write("data", VALUE);
+      Result done =
+          cli(target, Map.of())
+              .answer(
+                  keys(original, target), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(done.out()).contains("No node needs a restart");
+      for (LocalNode node : target.nodes()) {
+        node.awaitUnsealed();
+      }
+      data.assertUsable(target.admin());
+      Matcher undo = Pattern.compile("vault-snapshot (restore /.+)").matcher(done.out());
+      assertThat(undo.find()).as(done.out()).isTrue();
+      List<String> command = new ArrayList<>(List.of(undo.group(1).split(" ")));
+      command.addAll(List.of("--confirm", "127.0.0.1"));
+      Result undone =
+          cli(target, Map.of()).answer(keys(target, target), command.toArray(String[]::new));
+      assertThat(undone.exitCode()).as(undone.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(new KvStore(target.admin(), "present").read("data")).isEqualTo(Optional.of(VALUE));
+    }
+  }
+
+  @Test
+  void originalDoesNotBecomeItsOwnCopy() {
+    Result refused =
+        cli(original, Map.of())
+            .answer(keys(original), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err()).contains("itself", "The cluster was not changed");
+  }
+
+  @Test
+  void clusterKeepsItsSeal() {
+    try (LocalCluster target = LocalCluster.start(1, SEAL_KEY)) {
+      List<String> answers = new ArrayList<>(keys(original));
+      answers.addAll(TYPED_SEAL_KEY);
+      Result done =
+          cli(target, Map.of())
+              .answer(answers, "restore", snapshot, "--move", "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(done.out())
+          .contains("This cluster is new, so there is nothing to go back to")
+          .doesNotContain("To bring it back", "Warning");
+      data.assertUsable(target.admin());
+      target.addNode(SEAL_KEY);
+    }
+  }
+
+  @Test
+  void clusterTakesSnapshotOfOldVaultWithAwsKms() throws IOException {
+    String recorded =
+        OpenableSnapshots.file("vault-1.15.3-awskms.snap").toAbsolutePath().toString();
+    try (FakeKms kms = new FakeKms("vault-1.15.3-awskms.json");
+        LocalCluster target = LocalCluster.start(1)) {
+      Result done =
+          cli(target, kms.environment())
+              .answer(keys(target), "restore", recorded, "--move", "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(target.admin().get("secret/data/app/db").data().getAsJsonObject("data"))
+          .hasToString("{\"password\":\"auto-unsealed\"}");
+      target.addNode();
+    }
+  }
+
+  @Test
+  void backupOfACopyStaysOutOfTheOriginalsFolder(@TempDir Path parent) throws IOException {
+    Path oddFolder = Files.createDirectory(parent.resolve("a $(b)"));
+    Map<String, String> production =
+        Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "production");
+    assertThat(cli(original, production).run("snapshot").exitCode()).isZero();
+    try (LocalCluster staging = LocalCluster.start(1)) {
+      new BaoSetup(staging.admin()).kv("present").write("data", VALUE);
+      Result done =
+          new CommandLineProcess(oddFolder, variables(staging, production))
+              .answer(
+                  keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.err()).isZero();
+      assertThat(done.out()).contains("vault-snapshot restore '" + oddFolder, "--no-backup");
+      assertThat(cli(original, production).run("list").out()).contains("1 of 1");
+    }
+  }
+
+  /** The cluster keeps its keys even if nothing but the command knew that it was restored. */
+  @Test
+  void killedCommandLeavesEitherTheOldOrTheNewData() {
+    try (LocalCluster target = LocalCluster.start(1)) {
+      new BaoSetup(target.admin()).kv("present").write("data", VALUE);
+      for (String step :
+          List.of("Backed up", StageTexts.stage(Stage.SENDING), StageTexts.stage(Stage.APPLYING))) {
+        CommandLineProcess.Running command =
+            cli(target, Map.of())
+                .start(
+                    keys(original, target),
+                    "restore",
+                    snapshot,
+                    "--copy",
+                    "--confirm",
+                    "127.0.0.1");
+        command.awaitOutput(step);
+        command.process().destroyForcibly();
+
+        LocalNode node = target.nodes().getFirst();
+        Waiting.until(
+            "either data",
+            Duration.ofMinutes(1),
+            () -> {
+              if (node.isSealed()) {
+                node.unseal(target.keys());
+              }
+              return node.isUnsealed() && hasOldData(target) != hasNewData(target);
+            });
+      }
+      assertThat(hasNewData(target)).isTrue();
+    }
+  }
+
+  private static boolean hasOldData(LocalCluster target) {
+    return target.admin().statusOf("present/data").equals(Optional.of(200));
+  }
+
+  private static boolean hasNewData(LocalCluster target) {
+    return target.admin().statusOf("app/db").equals(Optional.of(200));
+  }
+
+  @Test
+  void snapshotFromBeforeRekeyLeavesThePresentKeys() {
+    try (LocalCluster cluster = LocalCluster.start(1)) {
+      BaoApi admin = cluster.admin();
+      KvStore store = new BaoSetup(admin).kv("app");
+      store.write("db", VALUE);
+      Path old = admin.snapshot(folder.resolve("before-rekey.snap"));
+      ClusterKeys present = rekey(cluster);
+      store.write("db", Map.of("value", "changed"));
+
+      List<String> answers = new ArrayList<>(keys(cluster));
+      answers.addAll(present.unsealKeys());
+      Result done =
+          cli(cluster, BUCKET_SETTINGS)
+              .answer(answers, "restore", old.toString(), "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      LocalNode node = cluster.leader();
+      node.kill();
+      node.start();
+      node.unseal(present);
+      cluster.leader();
+      assertThat(store.read("db")).isEqualTo(Optional.of(VALUE));
+    }
+  }
+
+  /** Replaces the unseal keys with a single one. */
+  private static ClusterKeys rekey(LocalCluster cluster) {
+    BaoApi admin = cluster.admin();
+    // HashiCorp Vault has only the second path.
+    String path =
+        admin.statusOf("sys/rotate/root/init").equals(Optional.of(200))
+            ? "sys/rotate/root/"
+            : "sys/rekey/";
+    BaoAnswer answer = admin.put(path + "init", json("{'secret_shares':1,'secret_threshold':1}"));
+    String nonce = content(answer).get("nonce").getAsString();
+    for (String key : keys(cluster)) {
+      JsonObject body = new JsonObject();
+      body.addProperty("key", key);
+      body.addProperty("nonce", nonce);
+      answer = admin.put(path + "update", body);
+    }
+    return new ClusterKeys(
+        cluster.keys().rootToken(),
+        List.of(content(answer).getAsJsonArray("keys_base64").get(0).getAsString()),
+        1);
+  }
+
+  private static JsonObject content(BaoAnswer answer) {
+    return answer.body().get("data") instanceof JsonObject data ? data : answer.body();
+  }
+
+  /** The copy knows an old end of the lease, and would delete the user that it belongs to. */
+  @Test
+  void copyLeavesCredentialsOfTheOriginalAlone() throws IOException {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    HttpServer broker =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    broker.createContext(
+        "/",
+        exchange -> {
+          requests.add(exchange.getRequestMethod());
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    broker.start();
+    try (LocalCluster running = LocalCluster.start(1, SEAL_KEY);
+        LocalCluster target = LocalCluster.start(1)) {
+      BaoApi admin = running.admin();
+      admin.post("sys/mounts/rabbitmq", json("{'type':'rabbitmq'}"));
+      String address = "http://127.0.0.1:" + broker.getAddress().getPort();
+      admin.post(
+          "rabbitmq/config/connection",
+          json(
+              "{'connection_uri':'%s','username':'a','password':'b','verify_connection':false}"
+                  .formatted(address)));
+      admin.post("rabbitmq/config/lease", json("{'ttl':'1s','max_ttl':'1h'}"));
+      admin.post("rabbitmq/roles/app", json("{'vhosts':'{}','tags':'management'}"));
+      JsonObject lease = new JsonObject();
+      lease.add("lease_id", admin.get("rabbitmq/creds/app").body().get("lease_id"));
+      Path taken = admin.snapshot(folder.resolve("running.snap"));
+      lease.addProperty("increment", "1h");
+      admin.put("sys/leases/renew", lease);
+      assertThat(requests).contains("PUT").doesNotContain("DELETE");
+
+      List<String> answers = new ArrayList<>(TYPED_SEAL_KEY);
+      answers.addAll(keys(target));
+      Result done =
+          cli(target, BUCKET_SETTINGS)
+              .answer(answers, "restore", taken.toString(), "--copy", "--confirm", "127.0.0.1");
+      assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+      assertThat(target.admin().statusOf("rabbitmq/roles/app")).isEqualTo(Optional.of(200));
+      assertThat(target.admin().statusOf("sys/leases/lookup/rabbitmq/creds/app?list=true"))
+          .isEqualTo(Optional.of(404));
+      assertThat(requests).doesNotContain("DELETE");
+    } finally {
+      broker.stop(0);
+    }
+  }
+
+  private static JsonObject json(String text) {
+    return JsonParser.parseString(text.replace('\'', '"')).getAsJsonObject();
+  }
+
+  private static List<String> keys(LocalCluster... clusters) {
+    List<String> lines = new ArrayList<>();
+    for (LocalCluster cluster : clusters) {
+      ClusterKeys keys = cluster.keys();
+      lines.addAll(keys.unsealKeys().subList(0, keys.threshold()));
+    }
+    return lines;
+  }
+
+  private static CommandLineProcess cli(LocalCluster cluster, Map<String, String> bucket) {
+    return new CommandLineProcess(folder, variables(cluster, bucket));
+  }
+
+  private static Map<String, String> variables(LocalCluster cluster, Map<String, String> bucket) {
+    Map<String, String> variables = new HashMap<>(bucket);
+    variables.put("VAULT_ADDR", cluster.leader().address().toString());
+    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    return variables;
+  }
+}

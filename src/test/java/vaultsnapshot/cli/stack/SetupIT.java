@@ -1,0 +1,422 @@
+package vaultsnapshot.cli.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.fakes.LoopbackServer;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstallGuide;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Terminal;
+
+@Tag("both-products")
+final class SetupIT {
+  private static final String ENDPOINT = "aws.endpointUrlSecretsManager";
+  private static final String POLICY = "sys/policies/acl/snapshot";
+  private static final String ROLE = "auth/approle/role/snapshot";
+  private static final List<String> YES = List.of("y", "y");
+
+  private static LocalCluster cluster;
+  private static BaoApi admin;
+  private static SecretsManagerClient secrets;
+
+  @TempDir private Path folder;
+  private final String stack = "stack-" + UUID.randomUUID();
+  private final Map<String, String> variables = new HashMap<>();
+  private Path file;
+  private TestCommandLine cli;
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(1);
+    admin = cluster.admin();
+    secrets = LocalAws.shared().secretsManager();
+    // Its class points this JVM's SDK to LocalStack.
+    new CommandRunner(Map.of()).run("--version");
+    System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void reset() throws IOException {
+    admin.delete("sys/auth/approle");
+    admin.delete(POLICY);
+    String sample = Files.readString(InstalledTools.projectFolder().resolve("samconfig.toml"));
+    file =
+        Files.writeString(
+            folder.resolve("samconfig.toml"),
+            sample.replace("stack_name = \"vault-snapshot", "stack_name = \"" + stack));
+    // Like a load balancer, this isn't the node's own address.
+    variables.put("VAULT_ADDR", cluster.vaultAddress().replace("127.0.0.1", "localhost"));
+    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    variables.put("VAULT_TLS_SERVER_NAME", "localhost");
+    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    cli = new TestCommandLine(variables);
+  }
+
+  @Test
+  void createsAWorkingLoginOnce() throws IOException {
+    String before = Files.readString(file);
+    List<String> tokens = admin.list("auth/token/accessors");
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    assertThat(admin.list("auth/token/accessors")).isEqualTo(tokens);
+
+    JsonObject secret = storedSecret(stack);
+    assertThat(secret.keySet())
+        .containsExactly("role_id", "secret_id", "ca_cert", "tls_server_name");
+    assertThat(secret.get("ca_cert").getAsString()).isEqualToIgnoringWhitespace(cluster.ca().pem());
+    String token =
+        admin.post("auth/approle/login", secret).auth().get("client_token").getAsString();
+    assertThat(admin.withToken(token).snapshot(folder.resolve("snapshot"))).isNotEmptyFile();
+    assertThat(cli.out() + cli.err() + Files.readString(file))
+        .doesNotContain(secret.get("secret_id").getAsString());
+    assertThat(cli.err()).contains("is this machine, which Lambda can't reach");
+    assertThat(Files.readString(file))
+        .contains(before.lines().filter(line -> line.contains("#")).toList())
+        .endsWith(before.substring(before.indexOf("[staging.global")))
+        .contains(
+            "\"ClusterName=main\"",
+            "\"VaultAddr=" + variables.get("VAULT_ADDR") + "," + cluster.vaultAddress() + "\"",
+            "\"CredentialsSecretArn="
+                + secrets.describeSecret(request -> request.secretId(stack)).arn()
+                + "\"",
+            "\"AlarmEmail=ops@example.com\"",
+            "\nregion = \"eu-central-1\"");
+
+    String state = state();
+    assertThat(setUp(List.of())).as(cli.err()).isZero();
+    assertThat(cli.out()).contains("Everything is set up. Nothing was changed.");
+    assertThat(state()).isEqualTo(state);
+
+    // A new clone finds the same login.
+    String filled = Files.readString(file);
+    Files.writeString(file, before);
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    assertThat(file).hasContent(filled);
+    assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  void laterOptionsAndClustersKeepTheRest() throws IOException {
+    assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
+    assertThat(setUp(YES, "--subnets", "subnet-1,subnet-2", "--security-groups", "sg-1")).isZero();
+    String first = Files.readString(file);
+    assertThat(first)
+        .contains(
+            "\"SubnetIds=subnet-1,subnet-2\"",
+            "\"SecurityGroupIds=sg-1\"",
+            "\"VaultAddr=" + variables.get("VAULT_ADDR") + "\"");
+    assertThat(
+            cli.run(
+                YES,
+                "setup",
+                "--config-file",
+                file.toString(),
+                "--cluster-name",
+                "staging",
+                "--email",
+                "b@example.com"))
+        .as(cli.err())
+        .isZero();
+    // You forgot to change VAULT_ADDR, or mistyped the cluster's name.
+    assertThat(cli.err())
+        .contains(variables.get("VAULT_ADDR") + " is also the address of [default]");
+    assertThat(cli.out()).contains("sam deploy --config-file " + file + " --config-env staging");
+    assertThat(Files.readString(file))
+        .startsWith(first.substring(0, first.indexOf("[staging.global")))
+        .contains("AlarmEmail=b@example.com");
+    assertThat(storedSecret(stack + "-staging")).isNotEqualTo(storedSecret(stack));
+  }
+
+  @Test
+  void dryRunAndNoChangeNothing() throws IOException {
+    String state = state();
+    assertThat(setUp(List.of(), "--dry-run")).as(cli.err()).isZero();
+    assertThat(cli.out())
+        .contains("create  the policy snapshot", "create  the AWS secret", CommandContext.DRY_RUN);
+    assertThat(setUp(List.of("y", "n"))).isEqualTo(ExitCode.FAILED);
+    assertThat(setUp(List.of())).isEqualTo(ExitCode.FAILED);
+    assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  void privateAddressesNeedSubnets() throws IOException {
+    assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
+    // The command only classifies the function's addresses, and doesn't connect to them.
+    Files.writeString(
+        file, Files.readString(file).replace(variables.get("VAULT_ADDR"), "https://10.0.0.1:8200"));
+    assertThat(setUp(List.of())).isZero();
+    assertThat(cli.err())
+        .contains("https://10.0.0.1:8200 is private, so the function needs subnets");
+    assertThat(setUp(YES, "--subnets", "subnet-1", "--security-groups", "sg-1")).isZero();
+    assertThat(cli.err()).isEmpty();
+  }
+
+  @Test
+  void ipv6AddressIsReported() throws IOException {
+    assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
+    String address = "https://[2001:db8::1]:8200";
+    Files.writeString(file, Files.readString(file).replace(variables.get("VAULT_ADDR"), address));
+    assertThat(setUp(List.of())).isZero();
+    assertThat(cli.err()).contains(address + " has only IPv6, but the function has only IPv4");
+  }
+
+  @Test
+  void interruptionIsNoFaultOfTheNetwork() {
+    Thread command = Thread.currentThread();
+    try (MockWebServer aws =
+        LoopbackServer.start(
+            Optional.empty(),
+            _ -> {
+              command.interrupt();
+              return new MockResponse.Builder().code(400).build();
+            })) {
+      System.setProperty(ENDPOINT, aws.url("/").toString());
+      try {
+        assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
+      } finally {
+        Thread.interrupted();
+        System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());
+      }
+    }
+    assertThat(cli.err()).isEqualTo("Interrupted.\n");
+  }
+
+  @Test
+  void expiredTokenNeedsALogin() {
+    variables.put("VAULT_TOKEN", "expired");
+    cli = new TestCommandLine(variables);
+    assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).startsWith("Your token couldn't be checked. Log in");
+  }
+
+  @Test
+  void newLoginGetsTheAddressOfItsCluster() throws IOException {
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    secrets.deleteSecret(request -> request.secretId(stack).forceDeleteWithoutRecovery(true));
+    Files.writeString(
+        file,
+        Files.readString(file).replace(variables.get("VAULT_ADDR"), "https://127.0.0.2:8200"));
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    assertThat(Files.readString(file))
+        .contains(variables.get("VAULT_ADDR"))
+        .doesNotContain("127.0.0.2");
+  }
+
+  @Test
+  void policyAndRoleOfTheManualStepsAreKept() throws IOException {
+    String rules =
+        String.join(
+            "\n",
+            Page.read("docs/manual-setup.md")
+                .commands()
+                .lines()
+                .filter(line -> line.startsWith("path "))
+                .toList()
+                .reversed());
+    admin.put(POLICY, Json.of("policy", "# Ours\n" + rules.replace("{ ", "{\n  ")));
+    JsonObject role = Json.of("token_policies", "snapshot");
+    InstallGuide.read()
+        .roleSettings()
+        .forEach((name, value) -> role.addProperty(name, value.toString()));
+    createRole(role);
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    assertThat(cli.out())
+        .contains("keep    the policy", "keep    the AppRole", "The new login works");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "policy, has other rules",
+    "role, 'token_no_default_policy, token_ttl, secret_id_num_uses'",
+    "method, another kind of login method",
+    "secret, has no valid login",
+    "secret ID, 'with --force-delete-without-recovery, and run setup and sam deploy again'",
+    "deleted, marked for deletion"
+  })
+  void otherContentIsNeverReplaced(String what, String message) throws IOException {
+    switch (what) {
+      case "policy" -> addOtherPolicy();
+      case "role" -> createRole(Json.of("token_policies", "snapshot", "secret_id_num_uses", 1));
+      case "method" -> admin.post("sys/auth/approle", Json.of("type", "userpass"));
+      case "secret" -> secrets.createSecret(request -> request.name(stack).secretString("canary"));
+      case "secret ID" -> {
+        assertThat(setUp(YES)).isZero();
+        admin.post(ROLE + "/secret-id/destroy", storedSecret(stack));
+      }
+      default -> {
+        secrets.createSecret(request -> request.name(stack).secretString("canary"));
+        secrets.deleteSecret(request -> request.secretId(stack));
+      }
+    }
+    String state = state();
+    assertThat(setUp(YES)).as(cli.err()).isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err()).contains(message, "Nothing was changed").doesNotContain("canary");
+    assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  void policyThatAppearsDuringTheQuestionStays() {
+    cli.when("Set this up?", SetupIT::addOtherPolicy);
+    assertThat(setUp(YES)).isEqualTo(ExitCode.USAGE);
+    assertThat(admin.get(POLICY).data().toString()).contains("secret/*");
+    cli = new TestCommandLine(variables);
+    assertThat(setUp(YES, "--role-name", "backup")).as(cli.err()).isZero();
+  }
+
+  @Test
+  void tokenThatMayCreateOnlyAPartCreatesNothing() throws IOException {
+    admin.put(
+        "sys/policies/acl/half",
+        Json.of(
+            "policy",
+            "path \"*\" { capabilities = [\"read\"] }\npath \"sys/policies/*\" { capabilities = [\"create\", \"read\", \"update\"] }"));
+    variables.put(
+        "VAULT_TOKEN",
+        admin
+            .post("auth/token/create", Json.of("policies", List.of("half")))
+            .auth()
+            .get("client_token")
+            .getAsString());
+    cli = new TestCommandLine(variables);
+    String state = state();
+    assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err())
+        .contains("lacks the capability create or update for sys/auth/approle, " + ROLE);
+    assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  void loginThatAwsRefusesIsDestroyed() throws IOException {
+    // LocalStack checks no permissions.
+    try (MockWebServer aws = new MockWebServer()) {
+      for (String error : List.of("ResourceNotFound", "ResourceNotFound", "AccessDenied")) {
+        aws.enqueue(
+            new MockResponse.Builder()
+                .code(400)
+                .body("{\"__type\": \"" + error + "Exception\"}")
+                .build());
+      }
+      aws.start();
+      System.setProperty(ENDPOINT, aws.url("/").toString());
+      assertThat(setUp(YES)).as(cli.err()).isEqualTo(ExitCode.FAILED);
+    } finally {
+      System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());
+    }
+    assertThat(cli.err())
+        .contains("secretsmanager:CreateSecret", "this permission", "run the command again");
+    assertThat(admin.statusOf(ROLE + "/secret-id?list=true")).contains(404);
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+  }
+
+  /** A plain "sam deploy" would deploy the stack of the first cluster. */
+  @Test
+  void checkBeforeTheDeploymentNamesNoWrongCommand() {
+    System.setProperty("aws.endpointUrlCloudFormation", LocalAws.shared().endpoint().toString());
+    assertThat(
+            cli.run(
+                List.of(), "check", "--config-file", file.toString(), "--config-env", "staging"))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err())
+        .contains(stack + "-staging: doesn't exist in eu-central-1")
+        .doesNotContain("'sam deploy'");
+  }
+
+  @Test
+  void missingMailAddressIsRefused() {
+    assertThat(cli.run(YES, "setup", "--config-file", file.toString(), "--cluster-name", "main"))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(cli.err()).startsWith("--email: is missing");
+  }
+
+  @Test
+  void snapshotOnATerminalShowsNoLog() throws Exception {
+    LocalAws aws = LocalAws.shared();
+    aws.createBucket(stack);
+    variables.putAll(aws.environment());
+    variables.putAll(
+        Map.of("PATH", System.getenv("PATH"), "SNAPSHOT_BUCKET", stack, "CLUSTER_NAME", "main"));
+    String screen =
+        new Terminal(folder, variables).run(CommandLineProcess.inShell(aws) + " snapshot", _ -> "");
+    assertThat(screen)
+        .contains("Taking a snapshot of main.", "stored s3://" + stack + "/main/")
+        .doesNotContain("{", "RETENTION_DAYS");
+  }
+
+  private int setUp(List<String> answers, String... options) {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "setup",
+                "--cluster-name",
+                "main",
+                "--email",
+                "ops@example.com",
+                "--config-file",
+                file.toString()));
+    arguments.addAll(List.of(options));
+    return cli.run(answers, arguments.toArray(String[]::new));
+  }
+
+  private static void addOtherPolicy() {
+    admin.put(POLICY, Json.of("policy", "path \"secret/*\" { capabilities = [\"read\"] }"));
+  }
+
+  private static void createRole(JsonObject settings) {
+    admin.post("sys/auth/approle", Json.of("type", "approle"));
+    admin.post(ROLE, settings);
+  }
+
+  private static JsonObject storedSecret(String name) {
+    return Json.object(secrets.getSecretValue(request -> request.secretId(name)).secretString())
+        .orElseThrow();
+  }
+
+  /** Returns all that the command could change. */
+  private String state() throws IOException {
+    return Files.readString(file)
+        + Stream.of(POLICY, "sys/auth", ROLE, ROLE + "/secret-id?list=true")
+            .map(path ->
+                String.valueOf(admin.call("GET", path, Optional.empty()).body().get("data")))
+            .toList()
+        + secrets.listSecretsPaginator().stream()
+            .flatMap(page -> page.secretList().stream())
+            .filter(secret -> secret.name().startsWith(stack))
+            .map(secret -> secret.arn() + secret.secretVersionsToStages())
+            .toList();
+  }
+}

@@ -1,0 +1,168 @@
+package vaultsnapshot.recovery.recover.online;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** Compares and writes stored CAs that no server of today writes, or that Vault refuses. */
+final class CertificateAuthoritiesTest {
+  @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
+  private final Map<String, JsonObject> entries = new TreeMap<>();
+  private final Set<String> selected = new HashSet<>();
+
+  @Test
+  void unknownFieldsAndValuesAreNamed() throws Exception {
+    issuer("a", "future_limit", 5, "future_default", false, "not_after_behavior", 9, "key_id", "k");
+    entries.put("config/key/k", Json.of("private_key", "secret", "external_key_ref", "hsm:a"));
+    assertThat(compare("pki/issuer/a").lost())
+        .map(field -> field.replaceFirst(" .*", ""))
+        .containsExactly("future_limit", "leaf_not_after_behavior", "external_key_ref");
+  }
+
+  @Test
+  void fieldOfARoleThatVaultIgnoresIsNamed() throws Exception {
+    entries.put("role/web", Json.of("allow_any_name", true, "future_limit", 5));
+    vault.data().put("pki/roles/web", Json.of("allow_any_name", true));
+    assertThat(compare("pki/roles/web")).isEqualTo(Difference.SAME.losing(List.of("future_limit")));
+  }
+
+  @Test
+  void chainsComeAfterTheirMembers() throws Exception {
+    issuer("a", "manual_chain", List.of("a", "b"));
+    issuer("b");
+    assertThat(items().keySet()).containsExactly("pki/issuer/b", "pki/issuer/a");
+  }
+
+  @Test
+  void roleWithoutItsCaIsNotWritten() throws Exception {
+    issuer("a");
+    entries.put("role/web", Json.of("issuer", "a"));
+    assertThatThrownBy(() -> items().get("pki/roles/web").write().accept("pki/roles/web"))
+        .hasMessageContaining("CA is missing");
+    assertThat(vault.data()).doesNotContainKey("pki/roles/web");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"root", "default"})
+  void roleNamesItsMissingCaUnlessThatComesBackToo(String reference) throws Exception {
+    issuer("a", "name", "root");
+    entries.put("config/issuers", Json.of("default", "a"));
+    entries.put("role/web", Json.of("issuer", reference));
+    assertThat(compare("pki/roles/web").lost())
+        .singleElement()
+        .asString()
+        .contains("Also recover pki/issuer/root.");
+    selected.add("pki/issuer/root");
+    assertThat(compare("pki/roles/web").lost()).isEmpty();
+  }
+
+  @Test
+  void roleNamesItsDeletedDefaultCaAlthoughThereIsANewOne() throws Exception {
+    issuer("a");
+    entries.put("config/issuers", Json.of("default", "a"));
+    entries.put("role/web", Json.of("issuer", "default"));
+    live("issuer_name", "new", "certificate", "other");
+    vault.data().put("pki/config/issuers", Json.of("default", "live"));
+    assertThat(compare("pki/roles/web").lost())
+        .singleElement()
+        .asString()
+        .contains("new default CA signs");
+  }
+
+  @Test
+  void planRefusesWhatNeedsTheIdOfAMissingCa() throws Exception {
+    issuer("a", "name", "root");
+    entries.put("config/issuers", Json.of("default", "a"));
+    entries.put("role/web", Json.of("issuer", "a"));
+    assertThat(items().get("pki/roles/web").whenMissing().read().state())
+        .isEqualTo(Difference.State.FINAL);
+    for (String path : List.of("pki/roles/web", "pki/config/issuers")) {
+      selected.clear();
+      assertThat(compare(path).remarks())
+          .containsExactly("Its CA is missing. Recover it together with pki/issuer/root.");
+      selected.add("pki/issuer/root");
+      assertThat(compare(path)).isEqualTo(Difference.MISSING);
+    }
+  }
+
+  @Test
+  void roleSaysIfAnotherCaSignsForIt() throws Exception {
+    issuer("a", "name", "root");
+    selected.add("pki/issuer/root");
+    entries.put("role/web", Json.of("issuer", "root"));
+    live("issuer_name", "root", "certificate", "other");
+    assertThat(compare("pki/roles/web").lost())
+        .singleElement()
+        .asString()
+        .contains("Another CA now");
+  }
+
+  @Test
+  void otherCaWithTheSameNameStays() throws Exception {
+    issuer("a");
+    live("issuer_name", "a", "certificate", "other");
+    assertThat(compare("pki/issuer/a").state()).isEqualTo(Difference.State.FINAL);
+  }
+
+  @Test
+  void revocationIsComparedInBothDirections() throws Exception {
+    issuer("a", "revoked", true);
+    live("issuer_name", "a", "certificate", "certificate a");
+    assertThat(compare("pki/issuer/a").remarks()).containsExactly("revoke it");
+
+    issuer("a");
+    live("issuer_name", "a", "certificate", "certificate a", "revoked", true);
+    assertThat(compare("pki/issuer/a").state()).isEqualTo(Difference.State.FINAL);
+  }
+
+  @Test
+  void oldAndUnknownFormsAreRefused() {
+    entries.put("config/ca_bundle", Json.of());
+    assertThatThrownBy(this::items).hasMessageContaining("before Vault 1.11");
+    entries.put("config/issuer/a", Json.of("id", "a"));
+    assertThatThrownBy(this::items).hasMessageContaining("pki/issuer/a is stored in a form");
+  }
+
+  private void issuer(String name, Object... fields) {
+    JsonObject issuer = Json.of("id", name, "name", name, "certificate", "certificate " + name);
+    issuer.asMap().putAll(Json.of(fields).asMap());
+    entries.put("config/issuer/" + name, issuer);
+  }
+
+  private void live(Object... fields) {
+    vault.data().put("pki/issuers", Json.of("keys", List.of("live")));
+    vault.data().put("pki/issuer/live", Json.of(fields));
+  }
+
+  private Difference compare(String path) throws IOException, InterruptedException {
+    return items().get(path).comparison().compare(path);
+  }
+
+  private Map<String, Item> items() throws IOException, InterruptedException {
+    Map<String, Item> items = new LinkedHashMap<>();
+    new CertificateAuthorities(
+            vault.session().data(""),
+            new Products(true, true),
+            entries,
+            "pki/",
+            new LiveEngine("pki/", "pki", Json.of(), Optional.of("uuid")),
+            selected::contains)
+        .read(item -> items.put(item.path(), item));
+    return items;
+  }
+}

@@ -1,0 +1,19 @@
+package vaultsnapshot.recovery.recover.online;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Mount;
+
+final class MissingEngineTest {
+  @Test
+  void printedCommandHasTheFlagsThatCantBeSetLater() {
+    JsonObject description = Json.of("type", "transit", "local", true, "seal_wrap", true);
+    MissingEngine engine =
+        new MissingEngine(null, new Mount("core/local-mounts", description), "keys/", "keys/");
+    assertThat(engine.command())
+        .isEqualTo("vault secrets enable -path=keys -local -seal-wrap transit");
+  }
+}

@@ -1,0 +1,190 @@
+package vaultsnapshot.recovery.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
+import vaultsnapshot.recovery.snapshot.storage.AesGcm;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+/** Opens snapshots with the keys that their cluster has later. */
+final class OlderSnapshotCheckTest {
+  private static final String CHANGED = "changed after the cluster wrote it";
+  private static final String OTHER_ARN = "arn:aws:kms:us-east-1:999999999999:key/other";
+  private static final byte[] OTHER_KEY = new byte[32];
+  private static final SealKeyUnwrapper KMS =
+      (id, wrapped) ->
+          id.equals(OTHER_ARN) ? OTHER_KEY.clone() : OpenableSnapshots.decryptWithKms(id, wrapped);
+  private static final SealKeyUnwrapper NO_KMS =
+      (_, _) -> {
+        throw new UnavailableKeyException("deleted", new IOException());
+      };
+
+  @ParameterizedTest
+  @ValueSource(strings = {"snapshot", "vault-1.15.3", "static", "awskms", "vault-before-1.3-form"})
+  void changeIsNoticedWithTheSameKeys(String name) throws IOException {
+    assertOnlyTheOriginalOpens(name, open(name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"snapshot", "vault-1.15.3", "awskms"})
+  void changeIsNoticedAfterTheClusterGotOtherKeys(String name) throws IOException {
+    assertOnlyTheOriginalOpens(name, withSealOf(name, "namespaces"));
+    assertOnlyTheOriginalOpens(name, withSealOf(name, "static"));
+  }
+
+  private static void assertOnlyTheOriginalOpens(String name, OpenSnapshot present)
+      throws IOException {
+    assertThat(sealed(read(name + ".snap")).unsealWith(present, KMS).isAuthentic()).isTrue();
+    SealedSnapshot changed = change(name, _ -> {}, (_, old) -> old);
+    assertThatThrownBy(() -> changed.unsealWith(present, KMS))
+        .hasMessageMatching(".*(%s|somebody has changed it).*".formatted(CHANGED));
+  }
+
+  @Test
+  void forgerCannotHideTheShamirKey() throws IOException {
+    OpenSnapshot rekeyed = withSealOf("snapshot", "namespaces");
+    for (String type : new String[] {"shamir", "transit", "static"}) {
+      SealedSnapshot forged =
+          change(
+              "snapshot",
+              entries -> {
+                entries.remove("core/shamir-kek");
+                entries.put(
+                    "core/seal-config", "{\"type\":\"%s\"}".formatted(type).getBytes(UTF_8));
+              },
+              (_, old) -> old);
+      assertThatThrownBy(() -> forged.unsealWith(rekeyed, NO_KMS))
+          .hasMessageContaining("can't be checked for changes");
+    }
+  }
+
+  @Test
+  void kmsKeyOfAForgerProvesNothing() throws IOException {
+    SealedSnapshot forged = change("awskms", _ -> {}, (sums, _) -> sealWithOtherKmsKey(sums));
+    assertThatThrownBy(() -> forged.unsealWith(open("awskms"))).hasMessageContaining(CHANGED);
+    assertThat(forged.unseal(KMS).isAuthentic()).isFalse();
+
+    OpenSnapshot own = open("static");
+    SealedSnapshot withOwnKeyring =
+        change(
+            "awskms",
+            entries -> {
+              entries.put(SealedSnapshot.ROOT_KEY, sealWithOtherKmsKey(own.rootKeys()));
+              entries.put(Keyring.ENTRY, own.entries().get(Keyring.ENTRY));
+            },
+            (sums, _) -> sealWithOtherKmsKey(sums));
+    assertThatThrownBy(() -> withOwnKeyring.unsealWith(open("awskms")))
+        .hasMessageContaining(CHANGED);
+  }
+
+  @Test
+  void unreadableSealedChecksumsAreDamage() throws IOException {
+    SealedSnapshot forged = change("awskms", _ -> {}, (_, _) -> new byte[] {10, 99});
+    assertThatThrownBy(() -> forged.unsealWith(open("awskms")))
+        .isInstanceOf(DamagedArchiveException.class);
+    assertThatThrownBy(() -> forged.unseal(KMS)).isInstanceOf(DamagedArchiveException.class);
+  }
+
+  @Test
+  void onlyTheLostKeyOfAFormerSealLeavesTheSnapshotUnchecked() throws IOException {
+    SealedSnapshot older = sealed(read("awskms.snap"));
+    assertThat(older.unsealWith(withSealOf("awskms", "static"), NO_KMS).isAuthentic()).isFalse();
+    assertThatThrownBy(() -> older.unsealWith(open("awskms"), NO_KMS))
+        .isInstanceOf(UnavailableKeyException.class);
+  }
+
+  private static byte[] sealWithOtherKmsKey(byte[] content) {
+    ByteArrayOutputStream key = new ByteArrayOutputStream();
+    ProtobufMessage.writeBytes(key, 3, OTHER_ARN.getBytes(UTF_8));
+    ProtobufMessage.writeBytes(key, 5, new byte[] {1});
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    ProtobufMessage.writeBytes(message, 1, AesGcm.encrypt(OTHER_KEY, content, new byte[0]));
+    ProtobufMessage.writeBytes(message, 5, key.toByteArray());
+    return message.toByteArray();
+  }
+
+  /** Returns the cluster after a rekey or a migration of its seal, which both keep the keyring. */
+  private static OpenSnapshot withSealOf(String name, String other) throws IOException {
+    OpenSnapshot target = open(other);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotRewriter(open(name), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
+        .archive()
+        .writeTo(out);
+    return sealed(out.toByteArray()).unseal(SealKeyUnwrapper.of(target.sealKey()));
+  }
+
+  private static OpenSnapshot open(String name) throws IOException {
+    if (name.equals("vault-1.15.3")) {
+      return OpenableSnapshots.vault();
+    }
+    SealKeyUnwrapper key =
+        switch (name) {
+          case "awskms" -> KMS;
+          case "static" ->
+              SealKeyUnwrapper.of(
+                  OpenableSnapshots.decode(
+                      OpenableSnapshots.json("static-keys.json")
+                          .getAsJsonObject("static")
+                          .get("2026-12")
+                          .getAsString()));
+          case "namespaces" ->
+              SealKeyUnwrapper.of(
+                  OpenableSnapshots.combine(
+                      OpenableSnapshots.json("namespaces-shares.json")
+                          .getAsJsonArray("keys")
+                          .get(0)
+                          .getAsString()));
+          default -> SealKeyUnwrapper.of(OpenableSnapshots.shamirKey());
+        };
+    return sealed(read(name + ".snap")).unseal(key);
+  }
+
+  /**
+   * Removes a policy, and computes the checksums again.
+   *
+   * @param seal makes the sealed checksums from the new checksums and the old sealed ones
+   */
+  private static SealedSnapshot change(
+      String name, Consumer<SortedMap<String, byte[]>> more, BinaryOperator<byte[]> seal)
+      throws IOException {
+    SortedMap<String, byte[]> entries = new TreeMap<>();
+    byte[] sealedSums;
+    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read(name + ".snap")))) {
+      while (reader.next("")) {
+        entries.put(reader.key(), reader.value());
+      }
+      reader.archive().readSums();
+      sealedSums = reader.archive().readSealedSums();
+    }
+    assertThat(entries.remove("sys/policy/default")).isNotNull();
+    more.accept(entries);
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    entries.forEach(
+        (key, value) -> state.writeBytes(SyntheticSnapshot.entry(key.getBytes(UTF_8), value)));
+    ArchiveBuilder archive = new ArchiveBuilder().state(state.toByteArray());
+    byte[] sums = archive.text(ArchiveBuilder.SUMS).getBytes(UTF_8);
+    return sealed(archive.sealed(seal.apply(sums, sealedSums)).build());
+  }
+}

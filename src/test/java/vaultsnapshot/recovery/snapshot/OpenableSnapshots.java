@@ -1,0 +1,128 @@
+package vaultsnapshot.recovery.snapshot;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+/** Snapshots of former test clusters, with their unseal keys. */
+public final class OpenableSnapshots {
+  private static final Path FOLDER = Path.of("src/test/resources/openable");
+
+  private OpenableSnapshots() {}
+
+  /** Returns the path of a snapshot or of another file in its folder. */
+  public static Path file(String name) {
+    return FOLDER.resolve(name);
+  }
+
+  /** Returns the unseal keys of {@code snapshot.snap}. Any three of them open it. */
+  public static List<String> shares() {
+    return json("shares.json").getAsJsonArray("unseal_keys_b64").asList().stream()
+        .map(JsonElement::getAsString)
+        .toList();
+  }
+
+  /** Parses a JSON file from the snapshots' folder. */
+  public static JsonObject json(String name) {
+    try {
+      return JsonParser.parseString(Files.readString(file(name))).getAsJsonObject();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  public static byte[] read(String name) {
+    try {
+      return Files.readAllBytes(file(name));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  public static SealedSnapshot sealed(byte[] archive) throws IOException {
+    return new SealedSnapshot(() -> new ByteArrayInputStream(archive));
+  }
+
+  public static byte[] combine(String... shares) throws IOException {
+    List<byte[]> parsed = new ArrayList<>();
+    for (String share : shares) {
+      parsed.add(ShamirShares.parse(share.getBytes(StandardCharsets.US_ASCII)));
+    }
+    return ShamirShares.combine(parsed);
+  }
+
+  /** Returns the combined key of {@code snapshot.snap}. */
+  public static byte[] shamirKey() throws IOException {
+    return combine(shares().subList(0, 3).toArray(String[]::new));
+  }
+
+  /** Opens {@code snapshot.snap}. */
+  public static OpenSnapshot openBao() throws IOException {
+    return sealed(read("snapshot.snap")).unseal(SealKeyUnwrapper.of(shamirKey()));
+  }
+
+  /** Opens {@code vault-1.15.3.snap}. */
+  public static OpenSnapshot vault() throws IOException {
+    String[] keys =
+        json("vault-1.15.3.json").getAsJsonArray("unseal_keys_b64").asList().stream()
+            .limit(3)
+            .map(JsonElement::getAsString)
+            .toArray(String[]::new);
+    return sealed(read("vault-1.15.3.snap")).unseal(SealKeyUnwrapper.of(combine(keys)));
+  }
+
+  /** Reads the newest version of a secret in the root namespace. */
+  public static KvSecret secret(OpenSnapshot snapshot, String path)
+      throws IOException, InterruptedException {
+    return new KvSecrets(snapshot.namespace("")).read(path, Optional.empty());
+  }
+
+  /** Returns the key that the test cluster's simulated KMS returned. */
+  public static byte[] decryptWithKms(String keyId, byte[] wrappedKey) {
+    JsonObject keys = json("awskms-keys.json").getAsJsonObject("awskms");
+    return decode(keys.get(Base64.getEncoder().encodeToString(wrappedKey)).getAsString());
+  }
+
+  /** Returns {@code awskms.snap} with the KMS key of another account in these messages. */
+  public static byte[] withOtherKmsKey(boolean inRootKey, boolean inChecksums) throws IOException {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("awskms.snap")))) {
+      while (reader.next("")) {
+        boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY);
+        byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
+        state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
+      }
+      reader.archive().readSums();
+      byte[] sums = otherAccount(reader.archive().readSealedSums(), inChecksums);
+      return new ArchiveBuilder().state(state.toByteArray()).sealed(sums).build();
+    }
+  }
+
+  static byte[] otherAccount(byte[] message, boolean change) {
+    return new String(message, StandardCharsets.ISO_8859_1)
+        .replace("111122223333", change ? "999999999999" : "111122223333")
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  public static byte[] decode(String base64) {
+    return Base64.getDecoder().decode(base64);
+  }
+}

@@ -1,0 +1,86 @@
+package vaultsnapshot.recovery.snapshot;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shamirKey;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+
+/** Reads snapshots of old clusters, and refuses those of Vault Enterprise. */
+final class SealedSnapshotTest {
+  private static final String BEFORE_1_3 = "vault-before-1.3-form.snap";
+
+  @ParameterizedTest
+  @CsvSource({
+    "core/hsm/barrier-unseal-keys, '', s",
+    "core/hsm/barrier-unseal-keys, multiwrapvalue:1, ''",
+    "core/keyring, '\n', s"
+  })
+  void snapshotOfVaultEnterpriseIsNamed(String entry, String before, String after)
+      throws Exception {
+    SealedSnapshot snapshot =
+        sealed(
+            ChangedSnapshotTest.change(
+                entries -> {
+                  ByteArrayOutputStream value = new ByteArrayOutputStream();
+                  value.writeBytes(before.getBytes(US_ASCII));
+                  value.writeBytes(entries.get(entry));
+                  value.writeBytes(after.getBytes(US_ASCII));
+                  entries.put(entry, value.toByteArray());
+                },
+                true));
+    assertThatThrownBy(() -> snapshot.unseal(SealKeyUnwrapper.of(shamirKey())))
+        .isInstanceOf(ExplainedException.class)
+        .hasMessageContaining("comes from Vault Enterprise");
+  }
+
+  /** Otherwise, a forged snapshot could avoid the comparison with the KMS key of earlier ones. */
+  @Test
+  void sealIsTheOneThatDecrypts() throws Exception {
+    byte[] disguised = "{\"type\":[\"awskms\"]}".getBytes(US_ASCII);
+    SealedSnapshot forged =
+        sealed(
+            ChangedSnapshotTest.change(
+                entries -> entries.put("core/seal-config", disguised), true));
+    assertThatThrownBy(forged::seal).hasMessageContaining("core/seal-config is stored in a form");
+    assertThatThrownBy(forged::sealType).isInstanceOf(ExplainedException.class);
+  }
+
+  @Test
+  void combinedKeyIsTheRootKeyOfClustersFromBeforeVault13() throws Exception {
+    SealedSnapshot old = sealed(read(BEFORE_1_3));
+    try (OpenSnapshot opened = old.unseal(SealKeyUnwrapper.of(shamirKey()))) {
+      assertThat(OpenableSnapshots.secret(opened, "secret/app/db").data().toString())
+          .contains("third");
+    }
+    assertThatThrownBy(() -> old.unseal(SealKeyUnwrapper.of(new byte[32])))
+        .isInstanceOf(WrongKeyException.class);
+  }
+
+  @Test
+  void otherClustersTakeSnapshotsFromBeforeVault13() throws IOException {
+    OpenSnapshot old = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.of(shamirKey()));
+    OpenSnapshot target = OpenableSnapshots.openBao();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
+        .archive()
+        .writeTo(out);
+    SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKey().clone());
+    assertThat(sealed(out.toByteArray()).unseal(targetKey).mounts()).isEqualTo(old.mounts());
+    assertThatThrownBy(
+            () -> new SnapshotRewriter(target, old, SnapshotRewriter.Purpose.MOVE, _ -> Set.of("")))
+        .hasMessageContaining("vault operator rekey");
+  }
+}

@@ -1,0 +1,55 @@
+package vaultsnapshot.recovery.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+final class SnapshotOriginTest {
+  @ParameterizedTest
+  @CsvSource({
+    "snapshot.snap, shamir, ''",
+    "static.snap, static, 2026-12",
+    "awskms.snap, awskms,"
+        + " arn:aws:kms:eu-central-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab"
+  })
+  void sealIsReadWithoutKeys(String file, String type, String keyId) throws IOException {
+    byte[] archive = OpenableSnapshots.read(file);
+    SnapshotOrigin origin = new SnapshotOrigin();
+    ArchiveVerifier.verify(new ByteArrayInputStream(archive), origin);
+    assertThat(origin.seal()).extracting(Seal::type, Seal::keyId).containsExactly(type, keyId);
+    assertThat(origin.engineIds()).isNotEmpty().allMatch(id -> id.matches("[0-9a-f-]{36}"));
+    assertThat(SnapshotOrigin.readBeginning(new ByteArrayInputStream(archive)).seal())
+        .isEqualTo(origin.seal());
+  }
+
+  @Test
+  void sameKeyIsFoundInAnotherRegionAndVersion() {
+    Seal key = sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234");
+    assertThat(
+            key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234")))
+        .isTrue();
+    assertThat(
+            key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/5678")))
+        .isFalse();
+    assertThat(List.of("999999999999:key/mrk-1234", "111122223333:alias/mrk-1234"))
+        .noneMatch(
+            other -> key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:" + other)));
+    assertThat(key.hasKeyOf(sealWithKey("shamir", ""))).isFalse();
+    assertThat(
+            sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/1")
+                .hasKeyOf(sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/2")))
+        .isTrue();
+  }
+
+  private static Seal sealWithKey(String type, String keyId) {
+    return new Seal(type, keyId, ByteBuffer.allocate(0));
+  }
+}

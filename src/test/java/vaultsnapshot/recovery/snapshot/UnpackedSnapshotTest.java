@@ -1,0 +1,151 @@
+package vaultsnapshot.recovery.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.EntryLimit;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvNames;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.support.fakes.KvSnapshot;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+
+/** Reads snapshots as the commands do: unpacked once, and then with jumps. */
+final class UnpackedSnapshotTest {
+  /** A pass reports once for each 256 KiB that it reads, and after each jump. */
+  private final AtomicInteger reports = new AtomicInteger();
+
+  private StagedFile file;
+
+  @BeforeEach
+  void createFile(@TempDir Path folder) throws IOException {
+    file = StagedFile.createIn(folder);
+  }
+
+  @AfterEach
+  void deleteFile() throws IOException {
+    file.close();
+  }
+
+  @Test
+  void jumpsLeaveOutNoWantedEntry() throws IOException {
+    Random random = new Random(1);
+    SortedSet<String> keys = new TreeSet<>();
+    while (keys.size() < 400) {
+      // Some keys are longer than the part of an entry that the index sees.
+      String start = random.nextInt(4) == 0 ? "1".repeat(5_000) : "";
+      keys.add(start + Integer.toString(random.nextInt(3_000), 4));
+    }
+    SealedSnapshot.Archive archive =
+        unpack(archive(keys.stream().map(key -> entry(key, 1 + random.nextInt(60_000))).toList()));
+    for (String key : keys) {
+      String prefix = key.substring(0, Math.max(1, key.length() - random.nextInt(3)));
+      List<String> found = new ArrayList<>();
+      try (EntryReader reader = new EntryReader(archive.open())) {
+        while (reader.next(prefix)) {
+          found.add(reader.key());
+        }
+      }
+      assertThat(found).isEqualTo(keys.stream().filter(each -> each.startsWith(prefix)).toList());
+    }
+  }
+
+  @Test
+  void oneSecretIsFoundWithoutReadingTheOthers() throws Exception {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    KvSnapshot.write(out, 10_000);
+    SealedSnapshot sealed = new SealedSnapshot(unpack(out.toByteArray()));
+    try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()))) {
+      assertThat(reports).as("to open it").hasValueLessThan(8);
+      assertThat(value(opened, KvSnapshot.path(0))).isEqualTo(KvSnapshot.VALUE);
+      assertThat(reports).as("to read a secret").hasValueLessThan(24);
+
+      // Its name isn't where the engine would store it.
+      assertThat(value(opened, KvSnapshot.path(77))).isEqualTo(KvSnapshot.VALUE);
+    }
+  }
+
+  @Test
+  void namesAreEncryptedAsBothProductsDo() throws IOException {
+    for (OpenSnapshot snapshot : List.of(OpenableSnapshots.openBao(), OpenableSnapshots.vault())) {
+      Namespace root = snapshot.namespace("");
+      int compared = 0;
+      for (Mount engine : root.mounts()) {
+        for (KvMount mount :
+            KvMount.of(engine, root).filter(KvMount::versioned).stream().toList()) {
+          try (EntryReader reader = root.open()) {
+            for (; reader.next(mount.namePrefix()); compared++) {
+              String name = KvMetadata.read(reader.key(), root.decrypt(reader)).name();
+              assertThat(KvNames.of(root, mount).orElseThrow().metadataKey(name))
+                  .as(name)
+                  .isEqualTo(reader.key());
+            }
+          }
+        }
+      }
+      assertThat(compared).isPositive();
+    }
+  }
+
+  @Test
+  void entryAboveTheLimitIsVerifiedButNeverHeld() throws IOException {
+    byte[] archive = archive(List.of(entry("logical/a/b", EntryLimit.MAX_BYTES)));
+    assertThat(ArchiveVerifier.verify(new ByteArrayInputStream(archive)).entries()).isEqualTo(1);
+    assertThatThrownBy(() -> OpenableSnapshots.sealed(archive))
+        .isInstanceOf(ExplainedException.class)
+        .hasMessageContaining("at most 64 MiB");
+    assertThatThrownBy(() -> unpack(archive)).hasMessageContaining("at most 64 MiB");
+    assertThat(file.sizeBytes()).as("read before the refusal").isLessThan(1 << 20);
+  }
+
+  @Test
+  void entriesThatDontMatchTheirChecksumAreRefused() {
+    String sums = new ArchiveBuilder().state(entry("a", 1)).text(ArchiveBuilder.SUMS);
+    byte[] archive = new ArchiveBuilder().state(entry("b", 1)).sums(sums).build();
+    assertThatThrownBy(() -> unpack(archive))
+        .isInstanceOf(DamagedArchiveException.class)
+        .hasMessageContaining("state.bin");
+  }
+
+  private static String value(OpenSnapshot snapshot, String path) throws Exception {
+    return OpenableSnapshots.secret(snapshot, path).data().get("value").getAsString();
+  }
+
+  private SealedSnapshot.Archive unpack(byte[] archive) throws IOException {
+    UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
+    return () -> unpacked.open(_ -> reports.incrementAndGet(), () -> {});
+  }
+
+  private static byte[] entry(String key, int valueBytes) {
+    return SyntheticSnapshot.entry(key.getBytes(UTF_8), new byte[valueBytes]);
+  }
+
+  private static byte[] archive(List<byte[]> entries) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    SyntheticSnapshot.write(out, entries, 1);
+    return out.toByteArray();
+  }
+}

@@ -1,0 +1,58 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.support.servers.LocalCluster;
+
+/** Gives an engine in a snapshot another plugin, so that a test needs no plugin that runs. */
+public final class ChangedMounts {
+  private ChangedMounts() {}
+
+  /** Writes a copy of the snapshot in which each mount with the plugin's name has the plugin. */
+  public static Path withPlugin(Path file, LocalCluster cluster, String name, String version)
+      throws IOException {
+    try (OpenSnapshot snapshot = open(file, cluster)) {
+      ChangedEntries changes = new ChangedEntries(snapshot);
+      List<String> folders = new ArrayList<>(Namespace.folders(snapshot).values());
+      folders.add("");
+      for (String folder : folders) {
+        MountTables tables = new MountTables(snapshot, folder);
+        List<Mount> mounts = new ArrayList<>();
+        for (Mount mount : tables.mounts()) {
+          JsonObject description = mount.description().deepCopy();
+          if (mount.path().endsWith(name + "/")) {
+            description.addProperty("type", name);
+            description.addProperty("plugin_version", version);
+          }
+          mounts.add(new Mount(mount.table(), description));
+        }
+        new MountTableWriter(tables, changes).write(mounts, tables.haveVaultsForm());
+      }
+      Path copy = file.resolveSibling("with-plugin.snap");
+      try (OutputStream out = Files.newOutputStream(copy)) {
+        new RewrittenArchive(snapshot, snapshot, changes).writeTo(out);
+      }
+      return copy;
+    }
+  }
+
+  static OpenSnapshot open(Path file, LocalCluster cluster) throws IOException {
+    return new SealedSnapshot(() -> Files.newInputStream(file))
+        .unseal(
+            cluster.keys().unsealKeys().stream()
+                .limit(cluster.keys().threshold())
+                .map(Base64.getDecoder()::decode)
+                .toList());
+  }
+}

@@ -1,0 +1,75 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.products.MountEntry;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+
+final class ProductConversionTest {
+  private final RewriteReport report = new RewriteReport();
+  private final ProductConversion toVault;
+
+  ProductConversionTest() throws IOException {
+    toVault =
+        new ProductConversion(
+            ServerVersion.of(OpenableSnapshots.vault()),
+            new ChangedEntries(OpenableSnapshots.openBao()),
+            report);
+  }
+
+  @Test
+  void commentsNeitherHideNorFakeUnknownWords() throws IOException {
+    convert(
+        "system",
+        "sys/",
+        "policy/hidden",
+        "{'Raw':'path \"a/*\" { capabilities = [\"scan\" # why\n] } /* end */'}");
+    convert(
+        "system",
+        "sys/",
+        "policy/faked",
+        "{'Raw':'path \"scan\" { /* expiration = 1 */ } // [\"scan\"]'}");
+    assertThat(report.tasks())
+        .filteredOn(task -> task.contains("sys/policies/"))
+        .singleElement()
+        .asString()
+        .endsWith(": sys/policies/acl/hidden");
+  }
+
+  @Test
+  void eachSshEngineHasItsOwnDefaultCa() throws IOException {
+    for (String path : List.of("a/", "b/")) {
+      convert(
+          "ssh",
+          path,
+          "config/issuer/1",
+          "{'id':'1','name':'ca','public_key':'a','private_key':'b'}");
+      if (path.equals("a/")) {
+        convert("ssh", path, "config/issuers", "{'default':'1'}");
+      }
+      convert("ssh", path, "config/migrationLog", "{}");
+      convert("ssh", path, "roles/user", "{'issuer_ref':'ca'}");
+    }
+    assertThat(report.leftOut()).singleElement().asString().endsWith(": b/issuer/ca, b/roles/user");
+  }
+
+  private void convert(String type, String path, String name, String json) throws IOException {
+    JsonObject description = new JsonObject();
+    description.addProperty("type", type);
+    toVault.convert(
+        new MountEntry(
+            new Mount("core/mounts", description),
+            path,
+            path,
+            name,
+            () -> JsonParser.parseString(json).toString().getBytes(StandardCharsets.UTF_8)));
+  }
+}

@@ -1,0 +1,293 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */
+final class SnapshotMergeTest {
+  private final OpenSnapshot present = OpenableSnapshots.openBao();
+
+  SnapshotMergeTest() throws IOException {}
+
+  @Test
+  void lostEngineComesBackAndNothingElseChanges() throws Exception {
+    OpenSnapshot older = older(present);
+    Mount gone = mount(older, "gone/");
+    byte[] merged = merged(present);
+
+    Set<String> changed = changedKeys(read("snapshot.snap"), merged);
+    assertThat(changed).contains("core/mounts/" + gone.uuid());
+    assertThat(changed)
+        .allMatch(key ->
+            key.equals("core/mounts/" + gone.uuid())
+                || key.startsWith("logical/" + gone.uuid() + "/"));
+    OpenSnapshot opened = open(merged);
+    assertThat(mount(opened, "gone/")).isEqualTo(gone);
+    assertThat(secrets(opened, "gone/")).isNotEmpty().isEqualTo(secrets(older, "gone/"));
+  }
+
+  /** HashiCorp Vault keeps all engines in one entry. */
+  @Test
+  void lostEngineJoinsTheTableOfVault() throws Exception {
+    OpenSnapshot vault = open(read("vault-form.snap"));
+    byte[] merged = merged(vault);
+    OpenSnapshot opened = open(merged);
+    assertThat(opened.entries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
+    List<String> expected = new ArrayList<>(paths(vault));
+    expected.add("gone/");
+    assertThat(paths(opened)).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(secrets(opened, "gone/")).isEqualTo(secrets(older(vault), "gone/"));
+  }
+
+  /** The quotas stop the cluster's clients while the snapshot is taken. */
+  @Test
+  void quotasComeFromTheSnapshotBeforeThePause() throws Exception {
+    OpenSnapshot paused = withEntry(present, "sys/quotas/rate-limit/all", "{}");
+    assertThat(keys(merged(paused))).noneMatch(key -> key.startsWith("sys/quotas/rate-limit"));
+    ByteArrayOutputStream backup = new ByteArrayOutputStream();
+    merge(present, "gone/").writeBackup(paused, backup);
+    assertThat(changedKeys(read("snapshot.snap"), backup.toByteArray())).isEmpty();
+  }
+
+  @Test
+  void engineInUseIsNotReplaced() {
+    assertThatThrownBy(() -> merge(present, "secret/"))
+        .isInstanceOf(ExplainedException.class)
+        .hasMessageContaining("vault secrets disable secret/");
+  }
+
+  /** Vault leaves the engine in this state if it can't delete the users of a database. */
+  @Test
+  void halfRemovedEngineIsReplaced() throws Exception {
+    JsonObject tainted = mount(older(present), "gone/").description().deepCopy();
+    tainted.addProperty("tainted", true);
+    OpenSnapshot halfRemoved = withMount(tainted);
+    byte[] merged = merged(halfRemoved, halfRemoved);
+    assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
+  }
+
+  @Test
+  void emptyEngineIsReplaced() throws Exception {
+    JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
+    enabledAgain.addProperty("uuid", "new");
+    OpenSnapshot withEmpty = withMount(enabledAgain);
+    byte[] merged = merged(withEmpty, withEmpty);
+    assertThat(paths(open(merged))).containsOnlyOnce("gone/");
+    assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(present), "gone/"));
+  }
+
+  /** A cluster with two engines on one path seals itself for good. */
+  @Test
+  void engineInTheSamePathIsRefused() throws Exception {
+    assertThatPathIsRefused("gone/sub/", "new", "gone/sub/, and gone/ can't exist beside it");
+  }
+
+  @Test
+  void movedEngineIsNotDoubled() throws Exception {
+    String uuid = mount(older(present), "gone/").uuid();
+    assertThatPathIsRefused("elsewhere/", uuid, "moved to elsewhere/");
+  }
+
+  private void assertThatPathIsRefused(String path, String uuid, String message) throws Exception {
+    JsonObject other = mount(older(present), "gone/").description().deepCopy();
+    other.addProperty("path", path);
+    other.addProperty("uuid", uuid);
+    other.addProperty("accessor", "new");
+    OpenSnapshot changed = withMount(other);
+    assertThatThrownBy(() -> merge(changed, "gone/"))
+        .isInstanceOf(ExplainedException.class)
+        .hasMessageContaining(message);
+    assertThatThrownBy(() -> merged(changed))
+        .as("enabled after the question")
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void otherClusterIsRefused() {
+    assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(present))
+        .isInstanceOf(ExplainedException.class)
+        .hasMessageContaining("another cluster");
+    assertThatThrownBy(
+            () -> new SnapshotMerge(present, OpenableSnapshots.vault(), List.of(), List.of()))
+        .hasMessageContaining("another cluster");
+  }
+
+  /** In KV v1, users choose the keys, also those that KV v2 has for itself. */
+  @Test
+  void unversionedEngineWithOneSecretIsNotEmpty() throws Exception {
+    JsonObject enabledAgain = mount(older(present), "gone/").description().deepCopy();
+    enabledAgain.addProperty("uuid", "new");
+    enabledAgain.remove("options");
+    OpenSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
+
+    assertThatThrownBy(() -> merge(used, "gone/")).hasMessageContaining("with data");
+  }
+
+  @Test
+  void anyOtherDifferenceInTheWrittenSnapshotIsNoticed() throws Exception {
+    OpenSnapshot correct = open(merged(present));
+    Mount gone = mount(correct, "gone/");
+    for (String key :
+        List.of("sys/policy/default", "logical/" + gone.uuid() + "/more", "core/mounts/twice")) {
+      OpenSnapshot wrong = withEntry(correct, key, gone.description().toString());
+
+      assertThatThrownBy(() ->
+              merge(present, "gone/")
+                  .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
+          .as(key)
+          .hasMessageContaining("other data than it should");
+    }
+  }
+
+  @Test
+  void recordsChangeOnlyIfTheyAreStillAsInThePlan() throws Exception {
+    String key = "sys/token/roles/app";
+    OpenSnapshot planned = withEntry(present, key, "planned");
+    SnapshotMerge merge =
+        new SnapshotMerge(
+            planned, older(present), List.of(), List.of(change(key, "sys/", "planned")));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    merge.writeMerged(planned, out, () -> new ByteArrayInputStream(out.toByteArray()));
+
+    assertThat(changedKeys(read("snapshot.snap"), out.toByteArray())).containsExactly(key);
+    assertThatThrownBy(
+            () -> merge.writeMerged(withEntry(present, key, "rotated"), out, planned.archive()))
+        .hasMessage("item has changed since you started. Run the command again.");
+    assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
+        .hasMessageContaining("other data than it should");
+    assertThatThrownBy(() ->
+            new SnapshotMerge(
+                    planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
+                .writeMerged(planned, out, planned.archive()))
+        .as("its engine was disabled")
+        .hasMessageContaining("has changed since");
+  }
+
+  private RecordChange change(String key, String engine, String before) throws IOException {
+    return new RecordChange(
+        "item",
+        mount(older(present), engine).uuid(),
+        key,
+        Optional.of(before.getBytes(StandardCharsets.UTF_8)),
+        Optional.of(new byte[] {'o'}));
+  }
+
+  private static SnapshotMerge merge(OpenSnapshot beforePause, String path) throws IOException {
+    OpenSnapshot older = older(beforePause);
+    return new SnapshotMerge(
+        beforePause, older, List.of(new LostMount("", mount(older, path))), List.of());
+  }
+
+  private byte[] merged(OpenSnapshot paused) throws IOException {
+    return merged(present, paused);
+  }
+
+  private static byte[] merged(OpenSnapshot planned, OpenSnapshot paused) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    merge(planned, "gone/")
+        .writeMerged(paused, out, () -> new ByteArrayInputStream(out.toByteArray()));
+    return out.toByteArray();
+  }
+
+  private static OpenSnapshot older(OpenSnapshot newer) throws IOException {
+    return sealed(read("before-disable.snap")).unsealWith(newer);
+  }
+
+  private OpenSnapshot withMount(JsonObject description) throws IOException {
+    return withEntry(
+        present, "core/mounts/" + description.get("uuid").getAsString(), description.toString());
+  }
+
+  /** Returns the present snapshot with one more entry. */
+  private static OpenSnapshot withEntry(OpenSnapshot present, String key, String content)
+      throws IOException {
+    ChangedEntries changes = new ChangedEntries(present);
+    changes.put(key, content.getBytes(StandardCharsets.UTF_8));
+    return open(write(new RewrittenArchive(present, present, changes)));
+  }
+
+  private static OpenSnapshot open(byte[] archive) throws IOException {
+    ArchiveVerifier.verify(new ByteArrayInputStream(archive), (key, value) -> {});
+    return sealed(archive).unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+  }
+
+  private static byte[] write(RewrittenArchive archive) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    archive.writeTo(out);
+    assertThat(archive.sizeBytes()).isEqualTo(out.size());
+    return out.toByteArray();
+  }
+
+  private static Mount mount(OpenSnapshot snapshot, String path) throws IOException {
+    return snapshot.mounts().stream()
+        .filter(mount -> mount.path().equals(path))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private static List<String> paths(OpenSnapshot snapshot) throws IOException {
+    return snapshot.namespace("").mounts().stream().map(Mount::path).toList();
+  }
+
+  private static List<String> secrets(OpenSnapshot snapshot, String folder) throws Exception {
+    List<String> secrets = new ArrayList<>();
+    new KvSecrets(snapshot.namespace(""))
+        .readFolder(folder, (path, secret) -> secrets.add(path + secret.read().data()));
+    return secrets;
+  }
+
+  private static List<String> keys(byte[] archive) throws IOException {
+    return List.copyOf(entries(archive).keySet());
+  }
+
+  private static Set<String> changedKeys(byte[] before, byte[] after) throws IOException {
+    Map<String, String> old = entries(before);
+    Map<String, String> changed = entries(after);
+    Set<String> keys = new TreeSet<>(old.keySet());
+    keys.addAll(changed.keySet());
+    keys.removeIf(
+        key -> Optional.ofNullable(old.get(key)).equals(Optional.ofNullable(changed.get(key))));
+    return keys;
+  }
+
+  private static Map<String, String> entries(byte[] archive) throws IOException {
+    Map<String, String> entries = new TreeMap<>();
+    byte[] last = {};
+    try (EntryReader reader = new EntryReader(new ByteArrayInputStream(archive))) {
+      while (reader.next("")) {
+        byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
+        assertThat(Arrays.compareUnsigned(last, key)).as(reader.key()).isNegative();
+        last = key;
+        entries.put(reader.key(), HexFormat.of().formatHex(reader.value()));
+      }
+    }
+    return entries;
+  }
+}

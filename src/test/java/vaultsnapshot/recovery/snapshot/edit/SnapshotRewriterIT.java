@@ -1,0 +1,107 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.archive.Verification;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Waiting;
+
+/** A real OpenBao takes a rewritten snapshot of an old HashiCorp Vault. */
+final class SnapshotRewriterIT {
+  @TempDir private static Path folder;
+  private static LocalCluster target;
+
+  @BeforeAll
+  static void start() {
+    target = LocalCluster.start(1);
+  }
+
+  @AfterAll
+  static void stop() {
+    target.close();
+  }
+
+  @Test
+  void openBaoTakesSnapshotOfHashiCorpVault() throws Exception {
+    JsonObject recorded = OpenableSnapshots.json("vault-1.15.3.json");
+    restore(OpenableSnapshots.vault());
+    BaoApi admin = target.admin();
+    for (Map.Entry<String, JsonElement> read : recorded.getAsJsonObject("reads").entrySet()) {
+      assertThat(admin.get(encode(read.getKey())).data())
+          .as(read.getKey())
+          .satisfies(data ->
+              assertThat(data.asMap())
+                  .containsAllEntriesOf(read.getValue().getAsJsonObject().asMap()));
+    }
+    for (Map.Entry<String, JsonElement> transit : recorded.getAsJsonObject("transit").entrySet()) {
+      JsonObject body = new JsonObject();
+      body.addProperty("ciphertext", transit.getKey());
+      String key = admin.list("transit/keys").getFirst();
+      assertThat(admin.post("transit/decrypt/" + key, body).data().get("plaintext"))
+          .isEqualTo(transit.getValue());
+    }
+  }
+
+  /** Replaces the target's data, and unseals it with its own keys. */
+  private static void restore(OpenSnapshot snapshot) throws IOException {
+    byte[] archive = rewrite(snapshot, open(target));
+    assertThat(Verification.of(archive).unknownContent()).isEmpty();
+    LocalNode node = target.leader();
+    target.admin().restore(Files.write(folder.resolve("rewritten.snap"), archive), false);
+    Waiting.until("the node seals itself", Duration.ofSeconds(60), node::isSealed);
+    node.unseal(target.keys());
+    node.awaitUnsealed();
+  }
+
+  private static byte[] rewrite(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
+    try (snapshot;
+        target) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
+          .archive()
+          .writeTo(out);
+      return out.toByteArray();
+    }
+  }
+
+  private static OpenSnapshot open(LocalCluster cluster) throws IOException {
+    Path file = cluster.admin().snapshot(Files.createTempFile(folder, "cluster", ".snap"));
+    return open(file, cluster.keys().unsealKeys().subList(0, cluster.keys().threshold()));
+  }
+
+  private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
+    List<byte[]> keys = new ArrayList<>();
+    for (String key : unsealKeys) {
+      keys.add(ShamirShares.parse(key.getBytes(StandardCharsets.US_ASCII)));
+    }
+    return new SealedSnapshot(() -> Files.newInputStream(file))
+        .unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)));
+  }
+
+  private static String encode(String path) {
+    return java.net.URI.create("x:/" + path.replace(" ", "%20")).toASCIIString().substring(3);
+  }
+}

@@ -1,0 +1,149 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.snapshot.ChangedSnapshotTest;
+import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+final class SnapshotRewriterTest {
+  @Test
+  void vaultGetsTheEnginesOfOpenBaoInItsOwnForm() throws Exception {
+    OpenSnapshot original = OpenableSnapshots.openBao();
+    OpenSnapshot rewritten = rewrite(original, OpenableSnapshots.vault());
+    assertThat(rewritten.entries()).containsKey("core/mounts").doesNotContainKey("core/root-key");
+    assertThat(rewritten.entries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
+    assertThat(mounts(rewritten)).containsExactlyInAnyOrderElementsOf(mounts(original));
+    JsonObject table =
+        StoredJson.parse("core/mounts", rewritten.content("core/mounts").orElseThrow());
+    assertThat(table.getAsJsonArray("entries"))
+        .allSatisfy(mount ->
+            assertThat(mount.getAsJsonObject().get("namespace_id").getAsString())
+                .isEqualTo("root"));
+  }
+
+  /** Compares the records with those that a real Vault wrote. */
+  @Test
+  void vaultGetsOnlyRecordsAndFieldsThatItKnows() throws Exception {
+    Map<String, Set<String>> known = coreFields(OpenableSnapshots.vault());
+    Map<String, Set<String>> rewritten =
+        coreFields(rewrite(OpenableSnapshots.openBao(), OpenableSnapshots.vault()));
+    // Vault ignores this one.
+    assertThat(rewritten.remove("core/initialize-lock")).isEmpty();
+    rewritten.forEach(
+        (key, fields) -> assertThat(known.getOrDefault(key, Set.of())).as(key).containsAll(fields));
+    assertThat(known).containsKeys(rewritten.keySet().toArray(String[]::new));
+    assertThat(rewritten).containsKeys("core/mounts", "core/auth", "core/keyring");
+  }
+
+  /** Returns the names of the records below {@code core/}, with the fields of their JSON. */
+  private static Map<String, Set<String>> coreFields(OpenSnapshot snapshot) throws IOException {
+    Map<String, Set<String>> fields = new TreeMap<>();
+    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      while (reader.next("core/")) {
+        String key = reader.key();
+        fields.put(key, new TreeSet<>());
+        if (key.matches(MountTables.ENTRIES)) {
+          collectFields(
+              StoredJson.parse(key, snapshot.content(key).orElseThrow()), fields.get(key));
+        }
+      }
+    }
+    return fields;
+  }
+
+  private static void collectFields(JsonElement json, Set<String> fields) {
+    if (json instanceof JsonObject object) {
+      fields.addAll(object.keySet());
+      object.asMap().values().forEach(value -> collectFields(value, fields));
+    } else if (json instanceof JsonArray array) {
+      array.forEach(element -> collectFields(element, fields));
+    }
+  }
+
+  @Test
+  void openBaoTakesSnapshotOfVaultAndThenCountsAsOpenBao() throws Exception {
+    OpenSnapshot rewritten = rewrite(OpenableSnapshots.vault(), OpenableSnapshots.openBao());
+    assertThat(mounts(rewritten))
+        .containsExactlyInAnyOrderElementsOf(mounts(OpenableSnapshots.vault()));
+    assertThat(rewritten.entries().keySet()).noneMatch(key -> key.startsWith("core/versions/"));
+  }
+
+  @Test
+  void targetWithKmsDecryptsTheRewrittenSnapshotWithItsOldDataKey() throws Exception {
+    OpenSnapshot target =
+        OpenableSnapshots.sealed(OpenableSnapshots.read("awskms.snap"))
+            .unseal(OpenableSnapshots::decryptWithKms);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotRewriter(
+            OpenableSnapshots.vault(), target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
+        .archive()
+        .writeTo(out);
+    SealedSnapshot rewritten = OpenableSnapshots.sealed(out.toByteArray());
+    assertThat(rewritten.sealType()).isEqualTo("awskms");
+    assertThat(mounts(rewritten.unseal(OpenableSnapshots::decryptWithKms)))
+        .containsExactlyInAnyOrderElementsOf(mounts(OpenableSnapshots.vault()));
+  }
+
+  /** A new cluster's own catalog doesn't have the plugin yet. */
+  @Test
+  void engineOfARegisteredPluginIsKept() throws Exception {
+    String registration = "core/plugin-catalog/secret/kv/v1.0.0";
+    OpenSnapshot without = OpenableSnapshots.openBao();
+    byte[] archive =
+        ChangedSnapshotTest.change(
+            entries ->
+                entries.put(
+                    registration, without.keyring().encrypt(registration, new byte[] {'{', '}'})),
+            true);
+    OpenSnapshot with =
+        OpenableSnapshots.sealed(archive)
+            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+    Plugin.Catalog allButKv = plugin -> plugin.equals("secret/kv") ? Set.of() : Set.of("");
+
+    RewriteReport kept =
+        new SnapshotRewriter(with, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
+    RewriteReport lost =
+        new SnapshotRewriter(without, without, SnapshotRewriter.Purpose.MOVE, allButKv).report();
+
+    assertThat(kept.leftOut()).isEmpty();
+    assertThat(kept.tasks())
+        .singleElement()
+        .asString()
+        .contains("Install the plugin kv", "secret/");
+    assertThat(lost.leftOut()).singleElement().asString().contains("secret/ (kv)");
+    assertThat(rewrite(without, with).entries())
+        .as("the target's plugins")
+        .containsKey(registration);
+  }
+
+  private static List<String> mounts(OpenSnapshot snapshot) throws IOException {
+    return snapshot.mounts().stream().map(mount -> mount.path() + " " + mount.type()).toList();
+  }
+
+  private static OpenSnapshot rewrite(OpenSnapshot snapshot, OpenSnapshot target)
+      throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotRewriter(snapshot, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
+        .archive()
+        .writeTo(out);
+    return OpenableSnapshots.sealed(out.toByteArray())
+        .unseal((keyId, wrappedKey) -> target.sealKey().clone());
+  }
+}

@@ -1,0 +1,141 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BiConsumer;
+import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorOutputStream;
+import org.apache.commons.compress.compressors.snappy.SnappyCompressorOutputStream;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+
+final class RecordReaderTest {
+  private static final Instant NOW = Instant.parse("2026-12-24T14:00:00Z");
+
+  @Test
+  void countOfIssuedCertificatesIsNoChange() {
+    assertThat(ItemTable.find(ItemTable.NO_ENGINE, "pki-certificate-counts/2026/12").form())
+        .isEqualTo(RecordType.Form.NOISE);
+  }
+
+  @Test
+  void tableKnowsEachRecordOfTheRecordedSnapshots() throws IOException {
+    forEachRecord((name, content) ->
+        assertThat(RecordReader.read(name, content, NOW))
+            .as(name.key())
+            .noneMatch(part -> part.type().form() == Form.UNKNOWN));
+  }
+
+  @Test
+  void changedRecordNeverStopsTheReader() throws IOException {
+    Random random = new Random(1);
+    forEachRecord((name, content) -> {
+      for (int i = 0; i < 30 && content.length > 0; i++) {
+        byte[] changed =
+            Arrays.copyOf(
+                content, i % 3 == 0 ? 1 + random.nextInt(content.length) : content.length);
+        changed[random.nextInt(changed.length)] = (byte) random.nextInt();
+        assertThat(RecordReader.read(name, changed, NOW))
+            .allMatch(part -> part.source().key().equals(name.key()));
+      }
+    });
+  }
+
+  @Test
+  void onlyCountersAreBothShownAndCredentials() throws IOException {
+    forEachRecord((name, _) ->
+        assertThat(name.type().credentials().stream().filter(name.type().shown()::contains))
+            .isSubsetOf("latest_version", "min_available_version"));
+  }
+
+  @Test
+  void namesMayContainWhatPatternsMean() {
+    String name = "user/$1\\\n";
+    RecordName user =
+        new RecordName(ItemTable.find("auth/userpass", name), "", "auth/u/", "", name);
+
+    assertThat(user.path()).isEqualTo("auth/u/users/$1\\\n");
+  }
+
+  /** A group with 1,000 members is large enough for this. */
+  @Test
+  void snappyMayReferBackAsFarAsInGo() throws IOException {
+    byte[] filler = new byte[24_000];
+    new Random(1).nextBytes(filler);
+    String member = HexFormat.of().formatHex(filler);
+    ByteArrayOutputStream group = new ByteArrayOutputStream();
+    ProtobufMessage.writeBytes(group, 2, "dev".getBytes(UTF_8));
+    ProtobufMessage.writeBytes(group, 5, member.getBytes(UTF_8));
+    ProtobufMessage.writeBytes(group, 5, member.substring(0, 60).getBytes(UTF_8));
+    ByteArrayOutputStream wrapper = new ByteArrayOutputStream();
+    ProtobufMessage.writeBytes(wrapper, 1, "type.googleapis.com/identity.Group".getBytes(UTF_8));
+    ProtobufMessage.writeBytes(wrapper, 2, group.toByteArray());
+    ByteArrayOutputStream stored = new ByteArrayOutputStream();
+    stored.write('S');
+    try (OutputStream snappy =
+        new FramedSnappyCompressorOutputStream(
+            stored, SnappyCompressorOutputStream.createParameterBuilder(1 << 16).build())) {
+      snappy.write(inField2(inField2(wrapper.toByteArray())));
+    }
+    String name = "packer/group/buckets/1";
+    RecordName bucket = new RecordName(ItemTable.find("identity", name), "", "identity/", "", name);
+
+    List<ItemPart> parts = RecordReader.read(bucket, stored.toByteArray(), NOW);
+
+    assertThat(parts).extracting(ItemPart::path).containsExactly("identity/group/name/dev");
+    assertThat(Json.texts(parts.getFirst().fields(), "members"))
+        .containsExactly(member, member.substring(0, 60));
+  }
+
+  @Test
+  void secretIdsThatEndByThemselvesDontLast() {
+    String expires = "{\"secret_id_ttl\":1,\"expiration_time\":\"2026-12-24T%s:00:00.1+01:00\"}";
+
+    assertThat(secretId("{\"expiration_time\":\"0001-01-01T00:00:00Z\"}").lastsUntil(NOW)).isTrue();
+    assertThat(secretId(expires.formatted("16")).lastsUntil(NOW)).isTrue();
+    assertThat(secretId(expires.formatted("14")).lastsUntil(NOW)).isFalse();
+    assertThat(secretId("{\"secret_id_num_uses\":3}").lastsUntil(NOW)).isFalse();
+  }
+
+  private static ItemPart secretId(String json) {
+    String name = "secret_id/a/b";
+    RecordName source = new RecordName(ItemTable.find("auth/approle", name), "", "", "", name);
+    return RecordReader.read(source, json.getBytes(UTF_8), NOW).getFirst();
+  }
+
+  private static byte[] inField2(byte[] content) {
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    ProtobufMessage.writeBytes(message, 2, content);
+    return message.toByteArray();
+  }
+
+  private static void forEachRecord(BiConsumer<RecordName, byte[]> check) throws IOException {
+    for (OpenSnapshot snapshot : List.of(OpenableSnapshots.openBao(), OpenableSnapshots.vault())) {
+      RecordNames names = new RecordNames(snapshot);
+      try (snapshot;
+          EntryReader reader = new EntryReader(snapshot.archive().open())) {
+        while (reader.next("")) {
+          RecordName name = names.of(reader.key());
+          Form form = name.type().form();
+          if (Keyring.isEncrypted(reader.value()) && form != Form.NOISE && form != Form.LOCKED) {
+            check.accept(name, snapshot.keyring().decrypt(reader.key(), reader.value()));
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.json;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shamirKey;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+
+/** Compares the secrets in snapshots with recorded responses of the server's API. */
+final class KvSecretsTest {
+  private static final JsonObject RESPONSES = json("live-answers.json");
+
+  @Test
+  void folderIsNotASecret() throws Exception {
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      assertThatThrownBy(() -> secrets.read("secret/app/", Optional.empty()))
+          .hasMessageContaining("secret/app/ is a folder");
+    }
+  }
+
+  @Test
+  void secretsEqualTheServersResponses() throws Exception {
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      int compared = 0;
+      for (String path : RESPONSES.keySet()) {
+        if (path.startsWith("secret/")) {
+          JsonObject response = RESPONSES.getAsJsonObject(path);
+          KvSecret secret = secrets.read(path, Optional.empty());
+          assertThat(secret.data()).as(path).isEqualTo(response.getAsJsonObject("data"));
+          assertThat(secret.metadata()).as(path).contains(response.getAsJsonObject("metadata"));
+          compared++;
+        }
+      }
+      assertThat(compared).isEqualTo(8);
+    }
+  }
+
+  @Test
+  void allVersionsExceptDestroyedCanBeRead() throws Exception {
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      for (String name : List.of("app/db", "pruned", "destroyed")) {
+        JsonObject versions = RESPONSES.getAsJsonObject("meta " + name).getAsJsonObject("versions");
+        for (String number : versions.keySet()) {
+          JsonObject expected = versions.getAsJsonObject(number);
+          Optional<Long> version = Optional.of(Long.valueOf(number));
+          if (expected.get("destroyed").getAsBoolean()) {
+            assertThatThrownBy(() -> secrets.read("secret/" + name, version))
+                .hasMessageContaining(
+                    "doesn't contain version 2 of secret/destroyed, only [1, 3]. That version was destroyed.");
+          } else {
+            JsonObject metadata = secrets.read("secret/" + name, version).metadata().orElseThrow();
+            assertThat(metadata.entrySet()).containsAll(expected.entrySet());
+          }
+        }
+      }
+      assertThat(secrets.read("secret/deleted", Optional.empty()).data().isEmpty()).isFalse();
+    }
+  }
+
+  @Test
+  void numbersKeepTheirFormat() throws Exception {
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      assertThat(secrets.read("secret/numbers", Optional.empty()).data().toString())
+          .contains("\"big\":12345678901234567890", "\"money\":1.10", "\"exp\":1e3");
+    }
+  }
+
+  @Test
+  void secretsOfBothKvVersionsAreListed() throws Exception {
+    assertThat(list("snapshot.snap", "secret/app"))
+        .containsOnly(entry("secret/app", "1"), entry("secret/app/db", "3"));
+    assertThat(list("snapshot.snap", ""))
+        .contains(entry("old/ключ/ü", "-"), entry("secret/never-written", "-"));
+    Set<String> topLevel =
+        list("snapshot.snap", "secret").keySet().stream()
+            .map(path -> path.replaceFirst("^secret/([^/]+/?).*", "$1"))
+            .collect(Collectors.toSet());
+    assertThat(RESPONSES.getAsJsonObject("list").getAsJsonArray("keys"))
+        .extracting(JsonElement::getAsString)
+        .containsExactlyInAnyOrderElementsOf(topLevel);
+    assertThat(list("before-disable.snap", "gone")).containsOnlyKeys("gone/x");
+  }
+
+  @Test
+  void listHasEachEngineAtOrBelowThePath() throws Exception {
+    assertThat(list("snapshot.snap", ""))
+        .hasSize(23)
+        .containsKeys(
+            "a/deep/mount/b/c",
+            "kv2alias/x",
+            "local/x",
+            "old/x",
+            "plain/p",
+            "secret/app",
+            "upgraded/k/0");
+    assertThat(list("snapshot.snap", "a/deep")).containsOnlyKeys("a/deep/mount/b/c");
+    assertThat(list("snapshot.snap", "a/de")).isEmpty();
+  }
+
+  /**
+   * OpenBao marks the mount, or lists it in both namespaces, while it deletes or moves the secrets.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void listOfAnEngineThatWasBeingRemovedEndsWithAnError(boolean isMoved) throws Exception {
+    try (OpenSnapshot snapshot = OpenableSnapshots.openBao()) {
+      String key = "core/mounts/" + snapshot.namespace("").engineOf("old/").orElseThrow().uuid();
+      JsonObject mount = snapshot.json(key).orElseThrow();
+      mount.addProperty("tainted", !isMoved);
+      String changed = (isMoved ? "namespaces/other/" : "") + key;
+      snapshot
+          .entries()
+          .put(
+              changed,
+              snapshot
+                  .keyring()
+                  .encrypt(changed, mount.toString().getBytes(StandardCharsets.UTF_8)));
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+
+      assertThatThrownBy(() -> secrets.list("", _ -> {}))
+          .hasMessageContaining("old/ was being disabled or moved");
+      secrets.list("secret", _ -> {});
+    }
+  }
+
+  @Test
+  void snapshotsOfOtherSealsCanBeRead() throws Exception {
+    byte[] staticKey =
+        OpenableSnapshots.decode(
+            json("static-keys.json").getAsJsonObject("static").get("2026-12").getAsString());
+    String oneShare = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
+    Map<String, SealKeyUnwrapper> seals =
+        Map.of(
+            "static.snap", SealKeyUnwrapper.of(staticKey),
+            "awskms.snap", OpenableSnapshots::decryptWithKms,
+            "namespaces.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(oneShare)));
+    for (Map.Entry<String, SealKeyUnwrapper> seal : seals.entrySet()) {
+      try (OpenSnapshot snapshot = open(seal.getKey(), seal.getValue())) {
+        assertThat(snapshot.decryptAll().get("decrypted")).as(seal.getKey()).isGreaterThan(20);
+      }
+    }
+    try (OpenSnapshot snapshot = open("awskms.snap", OpenableSnapshots::decryptWithKms)) {
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      assertThat(secrets.read("secret/a/b", Optional.empty()).data().keySet()).isNotEmpty();
+    }
+  }
+
+  @Test
+  void snapshotOfHashicorpVaultCanBeRead() throws Exception {
+    JsonObject recorded = json("vault-1.15.3.json");
+    String[] keys =
+        recorded.getAsJsonArray("unseal_keys_b64").asList().stream()
+            .limit(3)
+            .map(JsonElement::getAsString)
+            .toArray(String[]::new);
+    JsonObject responses = recorded.getAsJsonObject("reads");
+    try (OpenSnapshot snapshot =
+        open("vault-1.15.3.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(keys)))) {
+      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      for (String path : List.of("secret/app/db", "secret/grün/两 b", "team/kv/x")) {
+        JsonObject response =
+            responses.getAsJsonObject(path.replaceFirst("^(secret|team/kv)/", "$1/data/"));
+        KvSecret secret = secrets.read(path, Optional.empty());
+        assertThat(secret.data()).as(path).isEqualTo(response.getAsJsonObject("data"));
+        assertThat(secret.metadata()).as(path).contains(response.getAsJsonObject("metadata"));
+      }
+      assertThat(secrets.read("old/app/db", Optional.empty()).data())
+          .isEqualTo(responses.getAsJsonObject("old/app/db"));
+      assertThat(snapshot.cluster().orElseThrow().get("name").getAsString())
+          .isEqualTo("vault-cluster-7b1be90a");
+    }
+  }
+
+  /** HashiCorp Vault has one list of engines. In this one, a namespace has a secret/ too. */
+  @Test
+  void secretsOfNamespacesAreNotMixedUp() throws Exception {
+    assertThat(list("vault-form.snap", "")).isEqualTo(list("snapshot.snap", ""));
+    try (OpenSnapshot vault = open("vault-form.snap", SealKeyUnwrapper.of(shamirKey()));
+        OpenSnapshot openBao = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+      assertThat(OpenableSnapshots.secret(vault, "secret/app/db").data())
+          .isEqualTo(OpenableSnapshots.secret(openBao, "secret/app/db").data());
+    }
+  }
+
+  @Test
+  void namespacesAreReadWithTheClustersKeys() throws Exception {
+    String share = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
+    try (OpenSnapshot snapshot =
+        open("namespaces.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(share)))) {
+      assertThat(snapshot.namespaces()).contains("own/", "plain/", "plain/child/grandchild/");
+      for (String path : List.of("plain", "plain/child")) {
+        KvSecret secret = new KvSecrets(snapshot.namespace(path)).read("one/a", Optional.empty());
+        assertThat(secret.data().get("where").getAsString()).isEqualTo(path + "/");
+      }
+      assertThatThrownBy(() -> snapshot.namespace("own"))
+          .hasMessageContaining("'own' has its own unseal keys");
+      assertThatThrownBy(() -> snapshot.namespace("absent"))
+          .hasMessageContaining("no namespace 'absent'. Check VAULT_NAMESPACE.");
+      assertThat(snapshot.decryptAll())
+          .containsKey("not decrypted, in namespaces with their own keys")
+          .hasEntrySatisfying("decrypted", count -> assertThat(count).isGreaterThan(100));
+      // Restoring it also reads the engines of the namespaces.
+      new SnapshotRewriter(
+          snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> Set.of(""));
+    }
+  }
+
+  @Test
+  void enginesFromBeforeVault08AreRead() {
+    assertThat(
+            Mount.kindOf(Json.object("{\"type\": \"generic\", \"options\": null}").orElseThrow()))
+        .isEqualTo("KV v1");
+    assertThat(Mount.kindOf(Json.object("{\"type\": \"pki\", \"options\": null}").orElseThrow()))
+        .isEqualTo("pki");
+  }
+
+  /** Returns the newest version of each secret by its path. */
+  private static Map<String, String> list(String snapshot, String path) throws Exception {
+    Map<String, String> secrets = new HashMap<>();
+    try (OpenSnapshot opened = open(snapshot, SealKeyUnwrapper.of(shamirKey()))) {
+      new KvSecrets(opened.namespace(""))
+          .list(
+              path,
+              secret ->
+                  secrets.put(
+                      secret.path(),
+                      secret.metadata().map(all -> all.get("version").getAsString()).orElse("-")));
+    }
+    return secrets;
+  }
+
+  private static OpenSnapshot open(String snapshot, SealKeyUnwrapper key) throws Exception {
+    return sealed(read(snapshot)).unseal(key);
+  }
+}

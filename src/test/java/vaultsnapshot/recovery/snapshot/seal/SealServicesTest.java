@@ -1,0 +1,32 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SealServicesTest {
+  /** A forger mustn't avoid the comparison with earlier snapshots by leaving the ID out. */
+  @ParameterizedTest
+  @CsvSource({"awskms, true", "transit, false", "static, false", "shamir, false", "other, false"})
+  void serviceSaysWhetherTheSnapshotChoosesTheKey(String type, boolean chooses) {
+    assertThat(seal(type).choosesItsKey()).isEqualTo(chooses);
+  }
+
+  @Test
+  void unknownSealIsRefusedWithTheKnownOnes() {
+    SealKeyUnwrapper service = new SealServices(Map.of(), _ -> {}).of(seal("other"));
+
+    assertThatThrownBy(() -> service.unwrap("key", new byte[] {1}))
+        .isInstanceOf(UnavailableKeyException.class)
+        .hasMessageContainingAll("shamir, static", "awskms", "transit");
+  }
+
+  private static Seal seal(String type) {
+    return new Seal(type, "", ByteBuffer.allocate(0));
+  }
+}

@@ -1,0 +1,36 @@
+package vaultsnapshot.recovery.snapshot.seal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.combine;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.shares;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ShamirSharesTest {
+  private static final List<String> SHARES = shares();
+  private static final String HEX_SHARE =
+      "1c6a32fcffee3f8564752c21e68cd8ec4080d8fe95a297e667ddecc9309263d480";
+
+  @Test
+  void anyThreeSharesGiveTheSameKey() throws IOException {
+    byte[] key = combine(SHARES.get(0), SHARES.get(1), SHARES.get(2));
+    assertThat(combine(SHARES.get(4), SHARES.get(2), SHARES.get(3))).isEqualTo(key);
+    assertThat(combine(SHARES.get(1), HEX_SHARE, SHARES.get(4))).isEqualTo(key);
+    assertThat(combine(SHARES.get(0), SHARES.get(1))).isNotEqualTo(key);
+  }
+
+  @Test
+  void errorForInvalidShareDoesNotContainIt() {
+    assertThatThrownBy(() -> combine(SHARES.get(0), SHARES.get(1), SHARES.get(0)))
+        .hasMessage("An unseal key was entered twice. Enter different ones.");
+    assertThatThrownBy(() -> combine(SHARES.get(0).substring(4)))
+        .hasMessageContaining("This isn't an unseal key");
+    assertThatThrownBy(() -> combine("not-a-key!"))
+        .isInstanceOf(WrongKeyException.class)
+        .hasNoCause()
+        .hasMessageNotContaining("!");
+  }
+}

@@ -1,0 +1,52 @@
+package vaultsnapshot.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Report;
+import vaultsnapshot.stack.StackCheck.Result;
+
+final class StackCheckTest {
+  @ParameterizedTest
+  @CsvSource({
+    "true, passed, true",
+    "true, not-tried, true",
+    "false, not-tried, false",
+    "true, warning, false",
+    "false, failed, false",
+    "true, unknown, false"
+  })
+  void allIsWellOnlyWithoutProblems(boolean passed, String result, boolean well) {
+    List<Finding> findings =
+        StackCheck.findings(Json.of("checks", List.of(Json.of("result", result))));
+    assertThat(new Report("f", "b", "c", passed, findings).allIsWell()).isEqualTo(well);
+  }
+
+  @Test
+  void errorOfTheFunctionIsAFailedCheck() {
+    assertThat(StackCheck.findings(Json.of("errorMessage", "Task timed out")))
+        .containsExactly(new Finding(Result.FAILED, "function", "Task timed out"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a@example.com, arn:1, PASSED, has confirmed",
+    "a@example.com, PendingConfirmation, FAILED, Click the link",
+    "a@example.com, Deleted, FAILED, aws sns subscribe --profile ops --region eu-west-1 --protocol",
+    "'', arn:1, PASSED, has a confirmed subscription",
+    "'', PendingConfirmation, FAILED, reach nobody"
+  })
+  void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
+    Finding finding =
+        new StackCheck(new AwsAccount("eu-west-1", Optional.of("ops")), "stack")
+            .mail(email, "topic", List.of(state));
+    assertThat(finding.result()).isEqualTo(result);
+    assertThat(finding.text()).contains(text);
+  }
+}
