@@ -51,6 +51,7 @@ final class ArchitectureTest {
           "recovery.products",
           "recovery.snapshot.items",
           "recovery.snapshot.kv",
+          "recovery.snapshot.unseal",
           "recovery.snapshot",
           "recovery.snapshot.seal",
           "recovery.snapshot.storage",

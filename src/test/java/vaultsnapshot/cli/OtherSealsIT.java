@@ -190,6 +190,27 @@ final class OtherSealsIT {
     }
   }
 
+  /** With recovery keys, the server forgets the previous key, so the cluster no longer has it. */
+  @Test
+  void diffAsksForTheStaticKeyFromBeforeARotation() {
+    try (LocalCluster cluster = LocalCluster.start(Product.OPENBAO, 1, "first")) {
+      String snapshot = cluster.admin().snapshot(folder.resolve("first.snap")).toString();
+      rotate(cluster, "second");
+      new BaoSetup(cluster.admin()).kv("kv");
+      CommandRunner cli = new CommandRunner(variables(cluster));
+
+      Result checked = succeed(cli.answer(keys("second", "first"), "diff", snapshot));
+      assertThat(checked.out()).contains("+ kv/");
+      assertThat(checked.err())
+          .contains("earlier static seal key 'first'")
+          .doesNotContain("forged");
+
+      Result withoutOldKey = succeed(cli.answer(keys("second"), "diff", snapshot));
+      assertThat(withoutOldKey.out()).contains("+ kv/");
+      assertThat(withoutOldKey.err()).contains("the snapshot is forged");
+    }
+  }
+
   private static void rotate(LocalCluster cluster, String key) {
     cluster.leader().configure(List.of(), key, "first");
     restart(cluster);

@@ -13,11 +13,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.selection.KeyPrompt;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -29,6 +29,8 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Creates a spare key. */
 @Command(
@@ -93,11 +95,13 @@ public final class SpareKeyCommand implements Callable<Integer> {
   private SpareKey make(SealedSnapshot sealed) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(sealed.seal());
     SealKeyChange.describe(context, sealed.location(), sealed.seal()).ifPresent(context::print);
-    try (SnapshotUnsealer unsealer = new SnapshotUnsealer(context);
-        OpenSnapshot opened = unsealer.unsealWithSeal(sealed, "unseal key");
+    try (SnapshotUnsealer unsealer = KeyDialog.unsealer(context, Optional.empty());
+        OpenSnapshot opened = unsealer.unsealWithSeal(sealed, KeyRequest.Owner.OBVIOUS);
         SpareKeyMaker maker = new SpareKeyMaker(opened)) {
       context.print(warning(maker.threshold(), sealed.takenAt()));
-      return new KeyPrompt(context, "recovery key", List.of(maker.threshold()))
+      return new KeyPrompt(
+              context,
+              KeyRequest.recoveryKeys(KeyRequest.Owner.OBVIOUS, List.of(maker.threshold())))
           .ask(shares -> maker.make(shares, context.clock().instant()));
     }
   }

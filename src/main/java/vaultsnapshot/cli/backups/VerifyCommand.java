@@ -16,7 +16,6 @@ import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -34,6 +33,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Checks snapshots in S3 or in a file. */
 @Command(
@@ -137,9 +137,7 @@ public final class VerifyCommand implements Callable<Integer> {
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
         OpenSnapshot opened =
-            withoutKms
-                ? unsealer.unsealWithSpareKey(file.read())
-                : unsealer.unseal(file.read(), "unseal key")) {
+            withoutKms ? unsealer.unsealWithSpareKey(file.read()) : unsealer.unseal(file.read())) {
       opened.decryptAll().forEach((kind, count) -> context.print(count + " entries " + kind));
     }
     return ExitCode.SUCCESS;

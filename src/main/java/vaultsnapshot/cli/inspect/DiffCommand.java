@@ -20,7 +20,6 @@ import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -36,7 +35,7 @@ import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Shows what differs between snapshots, or between a snapshot and the running cluster. */
 @Command(
@@ -83,9 +82,6 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
-  /** The seal whose keys the user has given. */
-  private Optional<Seal> knownSeal = Optional.empty();
-
   public DiffCommand(CommandContext context) {
     this.context = context;
   }
@@ -128,8 +124,8 @@ public final class DiffCommand implements Callable<Integer> {
         SealedSnapshot before = fromFile.read();
         SealedSnapshot after = toFile.read();
         boolean backwards = before.takenAt().isAfter(after.takenAt());
-        try (OpenSnapshot newer = open(backwards ? before : after, Optional.empty(), unsealer);
-            OpenSnapshot older = open(backwards ? after : before, Optional.of(newer), unsealer)) {
+        try (OpenSnapshot newer = unsealer.unseal(backwards ? before : after);
+            OpenSnapshot older = unsealer.unsealOlder(backwards ? after : before, newer)) {
           SnapshotDiff diff = backwards ? compare(newer, older) : compare(older, newer);
           return new Interval(one.location(), other.location(), diff.to(), diff);
         }
@@ -148,7 +144,7 @@ public final class DiffCommand implements Callable<Integer> {
       context.note("To:   the running cluster at " + address);
       try (OpenSnapshot present = PresentData.read(context, cluster, file, unsealer);
           TemporarySnapshot fromFile = TemporarySnapshot.copy(context, selected);
-          OpenSnapshot older = open(fromFile.read(), Optional.of(present), unsealer)) {
+          OpenSnapshot older = unsealer.unsealOlder(fromFile.read(), present)) {
         SnapshotDiff diff = compare(older, present);
         return new Interval(selected.location(), address, diff.to(), diff);
       }
@@ -258,30 +254,13 @@ public final class DiffCommand implements Callable<Integer> {
     Instant time = selected.takenAt().filter(named.plus(MAX_START)::isBefore).orElse(named);
     TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
     try {
-      return new Stored(file, open(file.read(), newer, unsealer), time);
+      SealedSnapshot sealed = file.read();
+      OpenSnapshot opened =
+          newer.isPresent() ? unsealer.unsealOlder(sealed, newer.get()) : unsealer.unseal(sealed);
+      return new Stored(file, opened, time);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       file.close();
       throw failure;
     }
-  }
-
-  /** After a rekey, the old keys may be gone, but a newer snapshot still opens an older one. */
-  private OpenSnapshot open(
-      SealedSnapshot snapshot, Optional<OpenSnapshot> newer, SnapshotUnsealer unsealer)
-      throws IOException, InterruptedException {
-    Seal seal = snapshot.seal();
-    if (newer.isPresent() && knownSeal.filter(seal::opens).isEmpty()) {
-      try {
-        return unsealer.unsealWith(snapshot, newer.get());
-      } catch (ExplainedException failure) {
-        if (!SealedSnapshot.OTHER_CLUSTER.equals(failure.getMessage())) {
-          throw failure;
-        }
-        context.note("The snapshot of %s needs other keys.".formatted(snapshot.takenAt()));
-      }
-    }
-    OpenSnapshot opened = unsealer.unseal(snapshot, "unseal key");
-    knownSeal = Optional.of(seal);
-    return opened;
   }
 }

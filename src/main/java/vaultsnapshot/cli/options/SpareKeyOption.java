@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
+import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** The option {@code --spare-key} of commands that decrypt a snapshot. */
 public class SpareKeyOption {
@@ -24,14 +25,14 @@ public class SpareKeyOption {
 
   /** Returns what decrypts the command's snapshots. The caller closes it. */
   public SnapshotUnsealer unsealer(CommandContext context) throws IOException {
-    return new SnapshotUnsealer(context, file);
+    return KeyDialog.unsealer(context, file);
   }
 
   /** Decrypts a command's only snapshot. The caller closes it. */
   public OpenSnapshot unseal(CommandContext context, SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     try (SnapshotUnsealer unsealer = unsealer(context)) {
-      return unsealer.unseal(snapshot, "unseal key");
+      return unsealer.unseal(snapshot);
     }
   }
 }

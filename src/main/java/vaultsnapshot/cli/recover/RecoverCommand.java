@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SnapshotOption;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
@@ -25,6 +24,7 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.recover.online.RecoveryRequest;
 import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Writes secrets, keys, CAs and policies from a snapshot back to Vault. */
 @Command(

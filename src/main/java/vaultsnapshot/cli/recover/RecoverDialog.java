@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.restore.PresentData;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -23,6 +22,7 @@ import vaultsnapshot.recovery.recover.online.Selection;
 import vaultsnapshot.recovery.recover.paused.PausePlan;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
 record RecoverDialog(

@@ -81,7 +81,7 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
         && !dialog.context().confirms(otherKey.get() + "\nUse this snapshot?")) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }
-    return dialog.unsealer().unseal(sealed, "unseal key");
+    return dialog.unsealer().unseal(sealed);
   }
 
   /**

@@ -11,16 +11,13 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import vaultsnapshot.cli.backups.ManualBackup;
 import vaultsnapshot.cli.selection.CatalogConnection;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
-import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.Receipt;
-import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.StorageSettings;
@@ -28,50 +25,49 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.BackupPlace;
+import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /**
- * Backs up the data that a restore replaces. The backup goes into the folder {@code CLUSTER_NAME}
- * only if that is the cluster's own folder, and otherwise into a local file. In another cluster's
- * folder, it would become the newest snapshot and cause an alarm.
+ * Backs up the data that a restore replaces.
  *
- * @param folder the cluster's own folder
+ * @param folder the cluster's own folder; empty for a local file
  */
 public record PresentData(CommandContext context, Optional<StorageSettings> folder) {
-  /**
-   * Decides where the backup goes.
-   *
-   * @param hasOwnId false if another cluster may have the same cluster ID
-   */
-  static PresentData of(CommandContext context, TargetCluster cluster, boolean hasOwnId)
-      throws InterruptedException {
-    Environment environment = context.environment();
-    if (hasOwnId
-        && !cluster.contents().isEmpty()
-        && environment.text("SNAPSHOT_BUCKET").isPresent()
-        && environment.text("CLUSTER_NAME").isPresent()) {
-      try (CatalogConnection store = CatalogConnection.open(context)) {
-        if (newestClusterId(store.catalog()).map(cluster.node().clusterId()::equals).orElse(true)) {
-          return new PresentData(context, Optional.of(store.settings()));
+  /** Prepares the backup at the {@link BackupPlace}. Returns nothing if there is to be none. */
+  static Optional<PresentData> of(
+      CommandContext context, ClusterComparison comparison, boolean wanted)
+      throws IOException, InterruptedException {
+    BackupPlace place =
+        BackupPlace.choose(comparison, wanted, () -> hasOwnFolder(context, comparison.target()));
+    return switch (place) {
+      case NONE -> Optional.empty();
+      case LOCAL_FILE -> Optional.of(new PresentData(context, Optional.empty()));
+      case FOLDER -> {
+        try (CatalogConnection store = CatalogConnection.open(context)) {
+          yield Optional.of(new PresentData(context, Optional.of(store.settings())));
         }
-      } catch (IOException failure) {
-        context.note("The backup can't go into the bucket. " + failure.getMessage());
       }
-    }
-    return new PresentData(context, Optional.empty());
+    };
   }
 
-  private static Optional<String> newestClusterId(SnapshotCatalog catalog)
-      throws IOException, InterruptedException {
-    Optional<SnapshotName> newest =
-        catalog.list().stream()
-            .map(ListedSnapshot::name)
-            .filter(name -> !name.beforeRestore())
-            .findFirst();
-    return newest.isEmpty()
-        ? Optional.empty()
-        : catalog.find(newest.get()).flatMap(stored -> stored.clusterId());
+  private static boolean hasOwnFolder(CommandContext context, TargetCluster cluster)
+      throws InterruptedException {
+    Environment environment = context.environment();
+    if (environment.text("SNAPSHOT_BUCKET").isEmpty()
+        || environment.text("CLUSTER_NAME").isEmpty()) {
+      return false;
+    }
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      return BackupPlace.isOwnFolder(store.catalog(), cluster);
+    } catch (IOException failure) {
+      context.note("The backup can't go into the bucket. " + failure.getMessage());
+      return false;
+    }
   }
 
   /** Returns where the backup will be. */
@@ -142,7 +138,8 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
       throws IOException, InterruptedException {
     download(context, cluster, file);
     try {
-      return unsealer.unsealWithSeal(new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY);
+      return unsealer.unsealWithSeal(
+          new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
     } catch (DamagedArchiveException damaged) {
       throw damaged.ofRunningCluster();
     }
@@ -153,7 +150,7 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);
-    return unsealer.unseal(new SealedSnapshot(file::open), SnapshotUnsealer.OWN_KEY);
+    return unsealer.unseal(new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
   }
 
   private static void download(CommandContext context, VaultSession cluster, OutputStream out)

@@ -18,7 +18,6 @@ import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotUnsealer;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -38,12 +37,15 @@ import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
 import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.RestoreMethod;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Restores a cluster from a snapshot. */
 @Command(
@@ -116,12 +118,13 @@ public final class RestoreCommand implements Callable<Integer> {
       ClusterComparison comparison =
           new ClusterComparison(target, snapshot.clusterId(), meta, origin, newCluster);
       comparison.requirePossible();
-      OldCluster typed = copy ? OldCluster.RUNS : move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
-      if (comparison.needsRewriting() || canRewriteWithKms(unsealer, comparison)) {
-        return restoreRewritten(unsealer, cluster, snapshot, comparison, typed);
+      OldCluster oldCluster = typedDecision();
+      RestoreMethod method =
+          RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
+      if (method == RestoreMethod.PLAIN) {
+        oldCluster = askIfUnknown(snapshot, comparison, oldCluster);
       }
-      OldCluster oldCluster = askIfUnknown(snapshot, comparison, typed);
-      if (oldCluster == OldCluster.RUNS) {
+      if (method.with(oldCluster) == RestoreMethod.REWRITTEN) {
         return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
       }
       Task<InputStream> upload =
@@ -143,14 +146,11 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * A cluster with the same KMS key would take the snapshot as it is, but lose its root tokens.
-   * That remains the way for users who may not use the key.
-   */
-  private boolean canRewriteWithKms(SnapshotUnsealer unsealer, ClusterComparison comparison) {
-    return !newCluster
-        && comparison.source() != ClusterComparison.Source.TARGET
-        && unsealer.services().opens(comparison.origin().seal());
+  private OldCluster typedDecision() {
+    if (copy) {
+      return OldCluster.RUNS;
+    }
+    return move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
   }
 
   /** Asks for all keys before the questions whose answers appear on the screen. */
@@ -161,7 +161,7 @@ public final class RestoreCommand implements Callable<Integer> {
       ClusterComparison comparison,
       OldCluster known)
       throws IOException, InterruptedException {
-    if (comparison.needsRewriting() && comparison.needsDecision(known) && !context.terminal()) {
+    if (comparison.requiresDecision(known) && !context.terminal()) {
       throw HostConfirmation.refused(
           "--copy or --move",
           "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
@@ -171,9 +171,7 @@ public final class RestoreCommand implements Callable<Integer> {
     try (TemporarySnapshot file = TemporarySnapshot.copy(context, snapshot);
         OpenSnapshot source = unseal(unsealer, file);
         StagedFile present = StagedFile.createIn(context.temporaryFolder())) {
-      if (known == OldCluster.RUNS) {
-        comparison.requireOtherCluster(source);
-      }
+      comparison.requireOtherCluster(source, known);
       try (OpenSnapshot target = PresentData.open(context, cluster, present, unsealer)) {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
         Replacement rewritten =
@@ -189,7 +187,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     SealedSnapshot sealed = file.read();
     SealKeyChange.describe(context, file.location(), sealed.seal()).ifPresent(context::print);
-    return unsealer.unseal(sealed, "the snapshot's unseal key");
+    return unsealer.unseal(sealed, KeyRequest.Owner.SNAPSHOT);
   }
 
   /** Asks whether the snapshot's cluster still runs, if that matters and a user can answer. */
@@ -213,12 +211,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
-    // A copy can have the cluster ID of the original.
-    boolean mayBeCopy = comparison.source() == ClusterComparison.Source.OTHER_NODES;
-    Optional<PresentData> backup =
-        newCluster || noBackup
-            ? Optional.empty()
-            : Optional.of(PresentData.of(context, plan.target(), !mayBeCopy));
+    Optional<PresentData> backup = PresentData.of(context, comparison, !noBackup);
     context.out().print(RestoreTexts.plan(snapshot, plan, backup, clusterName));
     if (dryRun) {
       context.print(CommandContext.DRY_RUN);

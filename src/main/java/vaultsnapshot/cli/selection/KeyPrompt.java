@@ -1,30 +1,38 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
 /**
  * Reads keys from standard input until they open something. On a terminal, it hides them and asks
  * for more after a mistake.
- *
- * @param keyName what to ask for, such as {@code unseal key}
- * @param thresholds the numbers of keys that can be enough, in ascending order; none for the single
- *     key of a static seal
  */
-public record KeyPrompt(CommandContext context, String keyName, List<Integer> thresholds) {
+public record KeyPrompt(CommandContext context, KeyRequest request) {
   /** Returns what {@code opener} returns for the right keys. */
   public <T> T ask(EnteredKeys.Opener<T> opener) throws IOException, InterruptedException {
+    return askHidden(opener, false).orElseThrow();
+  }
+
+  /** Like {@link #ask}, but returns nothing after an empty line or at the end of the input. */
+  <T> Optional<T> askOrSkip(EnteredKeys.Opener<T> opener) throws IOException, InterruptedException {
+    return askHidden(opener, true);
+  }
+
+  private <T> Optional<T> askHidden(EnteredKeys.Opener<T> opener, boolean maySkip)
+      throws IOException, InterruptedException {
     boolean terminal = StandardInput.hide();
     boolean interrupted = false;
-    try (EnteredKeys keys = new EnteredKeys(keyName, thresholds)) {
-      return read(keys, opener, terminal);
+    try (EnteredKeys keys = new EnteredKeys(request)) {
+      return read(keys, opener, terminal, maySkip);
     } catch (InterruptedException interruption) {
       interrupted = true;
       throw interruption;
@@ -39,40 +47,39 @@ public record KeyPrompt(CommandContext context, String keyName, List<Integer> th
     }
   }
 
-  private <T> T read(EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean terminal)
+  private <T> Optional<T> read(
+      EnteredKeys keys, EnteredKeys.Opener<T> opener, boolean terminal, boolean maySkip)
       throws IOException, InterruptedException {
     String unreadable = "";
     String tried = "";
     for (int line = 1; true; line++) {
       if (terminal) {
-        context.err().print("Enter " + keys.next() + " (hidden): ");
+        context.err().print("Enter " + next(keys) + " (hidden): ");
         context.err().flush();
       }
-      byte[] text =
-          StandardInput.readText(
-              context.in(), keys.next() + ", each on its own line" + unreadable + tried);
+      byte[] text = readLine(next(keys) + ", each on its own line" + unreadable + tried, maySkip);
       if (terminal) {
         context.err().println();
       }
       boolean blank = isBlank(text);
+      if (blank && maySkip) {
+        return Optional.empty();
+      }
       Optional<String> problem = keys.add(text);
       if (problem.isPresent()) {
         if (!blank) {
           unreadable =
               ". Line %d contains no new %s. %s"
-                  .formatted(line, keys.kind(), withoutPeriod(problem.get()));
+                  .formatted(line, request.noun(), withoutPeriod(problem.get()));
         }
         if (terminal) {
           context.note("This can't be used as the next key. " + problem.get());
         }
       } else if (keys.areEnough()) {
         try {
-          return keys.open(opener);
+          return Optional.of(keys.open(opener));
         } catch (WrongKeyException wrong) {
-          String message =
-              keyName.equals(SnapshotUnsealer.OWN_KEY)
-                  ? "These aren't the cluster's present unseal keys. Check for typing errors."
-                  : wrong.getMessage();
+          String message = explain(wrong);
           if (terminal) {
             context.note(
                 keys.mayNeedMore()
@@ -86,6 +93,50 @@ public record KeyPrompt(CommandContext context, String keyName, List<Integer> th
         }
       }
     }
+  }
+
+  private byte[] readLine(String expected, boolean mayEnd)
+      throws IOException, InterruptedException {
+    try {
+      return StandardInput.readText(context.in(), expected);
+    } catch (ExplainedException ended) {
+      if (mayEnd) {
+        return new byte[0];
+      }
+      throw ended;
+    }
+  }
+
+  /** Returns the name of the next key, such as "unseal key 2 of 3". */
+  private String next(EnteredKeys keys) {
+    String name =
+        switch (request.owner()) {
+          case OBVIOUS -> request.noun();
+          case SNAPSHOT -> "the snapshot's " + request.noun();
+          case RUNNING_CLUSTER -> "the cluster's own " + request.noun();
+        };
+    if (request.kind() == KeyRequest.Kind.STATIC) {
+      return "%s '%s'".formatted(name, Printable.line(request.staticKeyId()));
+    }
+    String required =
+        request.thresholds().stream()
+            .filter(count -> count > keys.count())
+            .map(String::valueOf)
+            .collect(Collectors.joining(" or "));
+    if (!required.isEmpty()) {
+      return "%s %d of %s".formatted(name, keys.count() + 1, required);
+    }
+    return request.owner() == KeyRequest.Owner.OBVIOUS
+        ? "another " + name
+        : "another of " + name + "s";
+  }
+
+  private String explain(WrongKeyException wrong) {
+    if (request.owner() == KeyRequest.Owner.RUNNING_CLUSTER
+        && request.kind() == KeyRequest.Kind.UNSEAL) {
+      return "These aren't the cluster's present unseal keys. Check for typing errors.";
+    }
+    return wrong.getMessage();
   }
 
   private static String withoutPeriod(String sentence) {

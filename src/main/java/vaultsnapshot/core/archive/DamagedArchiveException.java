@@ -13,18 +13,27 @@ public final class DamagedArchiveException extends ExplainedException {
 
   /** Creates a failure that a new download can fix. */
   public DamagedArchiveException(String problem) {
-    this(problem, false);
+    this(problem, "", false);
   }
 
-  private DamagedArchiveException(String problem, boolean brokeOff) {
-    super("Snapshot is damaged: " + problem, true, null);
+  private DamagedArchiveException(String problem, String advice, boolean brokeOff) {
+    super("Snapshot is damaged: " + problem + advice, true, null);
     this.problem = problem;
     this.brokeOff = brokeOff;
   }
 
+  /**
+   * Returns the failure of an archive that no new download can fix.
+   *
+   * @param problem without a period at its end
+   */
+  public static DamagedArchiveException unusable(String problem) {
+    return new DamagedArchiveException(problem, ". Use another snapshot.", false);
+  }
+
   /** Returns the failure of an archive that its writer didn't complete. */
   static DamagedArchiveException brokenOff(String problem) {
-    return new DamagedArchiveException(problem, true);
+    return new DamagedArchiveException(problem, "", true);
   }
 
   /** Returns this failure with advice for an archive that a cluster was just sending. */
@@ -36,7 +45,7 @@ public final class DamagedArchiveException extends ExplainedException {
   public ExplainedException ofRunningCluster() {
     return new ExplainedException(
         "The running cluster couldn't send a snapshot of its present data: %s. The stored snapshots aren't affected."
-            .formatted(inDownload().problem.replaceFirst("[.]( Use another snapshot[.])?$", "")),
+            .formatted(inDownload().problem),
         this);
   }
 }

@@ -62,8 +62,8 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
       return client.getSecretValue(request ->
           request.secretId(secretId).overrideConfiguration(call -> call.apiCallTimeout(remaining)));
     } catch (AwsServiceException error) {
-      String description = new AwsAnswer(error).describe();
-      throw failure(description + advice(description), error);
+      AwsAnswer answer = new AwsAnswer(error);
+      throw failure(answer.describe() + advice(answer), error);
     } catch (SdkClientException failure) {
       throw failure(
           AwsSettingsError.explain(failure)
@@ -86,13 +86,13 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
         "The AWS secret " + secretId + " couldn't be read: " + reason + ".", cause);
   }
 
-  private static String advice(String description) {
-    if (description.contains("staging label")) {
+  private static String advice(AwsAnswer answer) {
+    if (answer.message().contains("staging label")) {
       return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
-    } else if (description.startsWith("ResourceNotFoundException")) {
+    } else if (answer.code().startsWith("ResourceNotFoundException")) {
       return ". Correct CREDENTIALS_SECRET. For a secret in another account or Region, use the full ARN";
-    } else if (description.startsWith("AccessDenied")
-        || description.startsWith("DecryptionFailure")) {
+    } else if (answer.code().startsWith("AccessDenied")
+        || answer.code().startsWith("DecryptionFailure")) {
       return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key, and that CredentialsSecretArn ends with the secret's six random characters";
     }
     return "";

@@ -9,9 +9,11 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 public record AwsAnswer(AwsServiceException error) {
   /** Returns the error code, or for example {@code HTTP 403}, because answers to HEAD have none. */
   public String code() {
-    return part(AwsErrorDetails::errorCode)
-        .filter(code -> !code.isBlank())
-        .orElse("HTTP " + error.statusCode());
+    return sentCode().orElse("HTTP " + error.statusCode());
+  }
+
+  private Optional<String> sentCode() {
+    return part(AwsErrorDetails::errorCode).filter(code -> !code.isBlank());
   }
 
   public String message() {
@@ -28,7 +30,7 @@ public record AwsAnswer(AwsServiceException error) {
 
   public String describe() {
     String message = message().isBlank() ? "" : " '" + message() + "'";
-    String status = code().startsWith("HTTP ") ? "" : "HTTP " + error.statusCode() + ", ";
+    String status = sentCode().isEmpty() ? "" : "HTTP " + error.statusCode() + ", ";
     String requestId = Optional.ofNullable(error.requestId()).orElse("none");
     return code() + message + " (" + status + "request id " + requestId + ")";
   }

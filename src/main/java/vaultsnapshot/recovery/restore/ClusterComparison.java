@@ -59,6 +59,11 @@ public record ClusterComparison(
     return oldCluster == OldCluster.UNKNOWN && !newCluster && source() != Source.TARGET;
   }
 
+  /** Returns whether the restore can't go on without that answer, so that a script must give it. */
+  public boolean requiresDecision(OldCluster oldCluster) {
+    return needsRewriting() && needsDecision(oldCluster);
+  }
+
   /** Returns whether the snapshot comes from Vault and the target runs OpenBao, or the reverse. */
   public boolean changesProduct() {
     return target.openBao() != origin.isOpenBao();
@@ -107,7 +112,10 @@ public record ClusterComparison(
    * Refuses to turn the original into its own copy. On Kubernetes, a real copy has the same nodes
    * and engines, so only the cluster ID in the opened snapshot shows the difference.
    */
-  public void requireOtherCluster(OpenSnapshot snapshot) throws IOException {
+  public void requireOtherCluster(OpenSnapshot snapshot, OldCluster oldCluster) throws IOException {
+    if (oldCluster != OldCluster.RUNS) {
+      return;
+    }
     Optional<String> id = snapshot.cluster().flatMap(cluster -> Json.text(cluster, "id"));
     if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
       throw new InvalidInputException(

@@ -286,7 +286,7 @@ public final class SealedSnapshot {
    * of the same cluster. This also works after a rekey, because the keyring has all earlier keys.
    *
    * @param external the keys outside the cluster, in case that this snapshot's seal has one
-   * @throws ExplainedException if it is another cluster
+   * @throws OtherClusterException if it is another cluster
    * @throws DamagedArchiveException if the archive was changed
    */
   public OpenSnapshot unsealWith(OpenSnapshot newer, SealKeyUnwrapper external) throws IOException {
@@ -294,7 +294,7 @@ public final class SealedSnapshot {
       try {
         unchecked.mounts();
       } catch (DamagedArchiveException otherKeys) {
-        throw new ExplainedException(OTHER_CLUSTER, otherKeys);
+        throw new OtherClusterException(otherKeys);
       }
       boolean isAuthentic = new OlderSnapshotCheck(this, unchecked, newer, external).isAuthentic();
       return newer.keysFor(archive, entries, isAuthentic);

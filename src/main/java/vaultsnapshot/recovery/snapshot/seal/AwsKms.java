@@ -59,8 +59,8 @@ final class AwsKms implements KeyService {
     try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
       return decrypt(kms, keyArn, wrappedKey, beforeUse);
     } catch (InvalidCiphertextException | IncorrectKeyException notOfThisKey) {
-      throw new DamagedArchiveException(
-          "it names the KMS key %s, but that key didn't encrypt it. Use another snapshot."
+      throw DamagedArchiveException.unusable(
+          "it names the KMS key %s, but that key didn't encrypt it"
               .formatted(Printable.line(keyArn)));
     } catch (SdkException failure) {
       throw new UnavailableKeyException(

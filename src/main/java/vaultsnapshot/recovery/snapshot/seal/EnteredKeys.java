@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The unseal or recovery keys that the user entered. One can be wrong, and nothing shows which, so
@@ -19,12 +18,8 @@ public final class EnteredKeys implements AutoCloseable {
   /** No other form of a key is this long. */
   private static final int MIN_PGP_BYTES = 120;
 
-  private final String keyName;
+  private final KeyRequest request;
   private final List<Integer> thresholds;
-
-  /** Whether a key in the server's configuration unseals the cluster. */
-  private final boolean isStatic;
-
   private final List<byte[]> keys = new ArrayList<>();
 
   /** Uses keys, and doesn't keep them. */
@@ -34,20 +29,9 @@ public final class EnteredKeys implements AutoCloseable {
     T open(List<byte[]> keys) throws IOException;
   }
 
-  /**
-   * @param keyName such as {@code unseal key}
-   * @param thresholds the numbers of keys that can be enough, in ascending order; none for the
-   *     single key of a static seal
-   */
-  public EnteredKeys(String keyName, List<Integer> thresholds) {
-    this.keyName = keyName;
-    this.isStatic = thresholds.isEmpty();
-    this.thresholds = isStatic ? List.of(1) : thresholds;
-  }
-
-  /** Returns "unseal key" or "recovery key". */
-  public String kind() {
-    return keyName.endsWith("recovery key") ? "recovery key" : "unseal key";
+  public EnteredKeys(KeyRequest request) {
+    this.request = request;
+    this.thresholds = request.thresholds();
   }
 
   /** Adds the keys in this line and erases it. Returns why it contains no new one, if so. */
@@ -101,9 +85,9 @@ public final class EnteredKeys implements AutoCloseable {
       return "It was entered before.";
     }
     if (!found.isEmpty()) {
-      return isStatic
+      return request.kind() == KeyRequest.Kind.STATIC
           ? "It is a recovery key, which can't open a snapshot. Enter the key in the server's configuration."
-          : "It belongs to a cluster with another number of %ss.".formatted(kind());
+          : "It belongs to a cluster with another number of %ss.".formatted(request.noun());
     }
     return decoded.length > MIN_PGP_BYTES
         ? "It is too long. If it is encrypted with PGP, decrypt its base64 form with 'base64 -d | gpg -d'."
@@ -122,20 +106,8 @@ public final class EnteredKeys implements AutoCloseable {
     return line;
   }
 
-  /** Returns the name of the next key, such as "unseal key 2 of 3". */
-  public String next() {
-    if (isStatic) {
-      return keyName;
-    }
-    String required =
-        thresholds.stream()
-            .filter(count -> count > keys.size())
-            .map(String::valueOf)
-            .collect(Collectors.joining(" or "));
-    if (!required.isEmpty()) {
-      return "%s %d of %s".formatted(keyName, keys.size() + 1, required);
-    }
-    return keyName.startsWith("the ") ? "another of %ss".formatted(keyName) : "another " + keyName;
+  public int count() {
+    return keys.size();
   }
 
   /** Returns whether {@link #open} has something to try. */

@@ -31,8 +31,7 @@ public record SealedChecksums(byte[] plain, SealedMessage message) {
   }
 
   public static DamagedArchiveException changed() {
-    return new DamagedArchiveException(
-        "the archive was changed after the cluster wrote it. Use another snapshot.");
+    return DamagedArchiveException.unusable("the archive was changed after the cluster wrote it");
   }
 
   /** The order of the lines differs between SHA256SUMS and its encrypted copy. */

@@ -1,4 +1,4 @@
-package vaultsnapshot.cli.selection;
+package vaultsnapshot.recovery.snapshot.unseal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 
-final class SealKeyChangeTest {
+final class EarlierKeysTest {
   @Test
   void forgeriesWithOldNamesDontVouchForEachOther() {
     ListedSnapshot today = snapshot("09T06", "09T06");
@@ -18,7 +18,7 @@ final class SealKeyChangeTest {
     ListedSnapshot alsoForged = snapshot("01T00", "09T07");
 
     assertThat(
-            SealKeyChange.earlier(
+            EarlierKeys.witnesses(
                 List.of(today, yesterday, forged, alsoForged),
                 "s3://bucket/" + forged.name().key()))
         .containsExactly(alsoForged, yesterday);

@@ -1,0 +1,93 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.core.catalog.SpareKeyFolder;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
+
+/**
+ * Finds a command's spare keys.
+ *
+ * @param given the one of {@code --spare-key}, which replaces those in the bucket
+ */
+record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implements SpareKeySource {
+  private static final String ADVICE = "If you have a spare key in a file, add --spare-key FILE.";
+
+  /** Reads the file at once, so that a mistake shows before any download. */
+  static SpareKeySearch of(CommandContext context, Optional<Path> file)
+      throws InvalidInputException {
+    return new SpareKeySearch(
+        context, file.isPresent() ? Optional.of(read(file.get())) : Optional.empty());
+  }
+
+  private static SpareKey read(Path file) throws InvalidInputException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return SpareKey.fromJson(
+          file.toString(), TextDecoder.decode(in.readNBytes(SpareKey.MAX_BYTES)));
+    } catch (ExplainedException invalid) {
+      throw new InvalidInputException("--spare-key", invalid.getMessage());
+    } catch (IOException unreadable) {
+      // People can mistake the option for a place to type a key.
+      throw new InvalidInputException(
+          "--spare-key",
+          "the file can't be read. Name the file that 'vault-snapshot spare-key' wrote");
+    }
+  }
+
+  @Override
+  public Found find(SealedSnapshot snapshot) throws IOException, InterruptedException {
+    if (given.isPresent()) {
+      return new Found(List.of(given.get()), ADVICE);
+    }
+    if (isInFolder(snapshot)) {
+      return findBeside(snapshot.location());
+    }
+    if (context.environment().text("SNAPSHOT_BUCKET").isPresent()) {
+      return findBeside(SnapshotSelector.NEWEST);
+    }
+    return new Found(List.of(), ADVICE);
+  }
+
+  private Found findBeside(String snapshot) throws IOException, InterruptedException {
+    try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
+      SpareKeyFolder folder = new SpareKeyFolder(store.catalog().bucket());
+      String location = store.settings().location(folder.prefix());
+      return new Found(
+          readAll(folder), "There is no spare key in %s. %s".formatted(location, ADVICE));
+    } catch (ExplainedException unreadable) {
+      return new Found(
+          List.of(), ADVICE + " The search in the bucket failed: " + unreadable.getMessage());
+    }
+  }
+
+  private List<SpareKey> readAll(SpareKeyFolder folder) throws IOException, InterruptedException {
+    List<SpareKey> all = new ArrayList<>();
+    for (String key : folder.list()) {
+      try {
+        Optional<String> text = folder.text(key);
+        if (text.isPresent()) {
+          all.add(SpareKey.fromJson(key, text.get()));
+        }
+      } catch (ExplainedException unusable) {
+        context.note("Skipping a spare key. " + unusable.getMessage());
+      }
+    }
+    return all;
+  }
+
+  private static boolean isInFolder(SealedSnapshot snapshot) {
+    return CatalogConnection.isAddress(snapshot.location())
+        && CatalogConnection.foreignKey(snapshot.location()).isEmpty();
+  }
+}

@@ -1,0 +1,100 @@
+package vaultsnapshot.recovery.snapshot.unseal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/**
+ * Compares the key of a snapshot's seal with that of earlier snapshots in the bucket.
+ *
+ * <p>With a seal such as AWS KMS, a snapshot names its key itself. So anybody who can write to the
+ * bucket can add one that a key of their own opens. Keys that the user enters or names need no such
+ * check.
+ */
+public record EarlierKeys(SnapshotCatalog catalog) {
+  /** The snapshot just before can be a forgery too, so one of the day before counts as well. */
+  private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
+
+  /** What the comparison has found. */
+  public sealed interface Finding {}
+
+  public record SameKey() implements Finding {}
+
+  public record NoEarlierSnapshot() implements Finding {}
+
+  public record OtherKey(SnapshotName earlier, Seal seal) implements Finding {}
+
+  /** This counts as another key, because a forger can damage the earlier snapshot too. */
+  public record UnknownKey(SnapshotName earlier, String reason) implements Finding {}
+
+  /** Returns whether a snapshot with this seal needs the comparison. */
+  public static boolean matterFor(Seal seal) {
+    return seal.choosesItsKey();
+  }
+
+  /**
+   * Compares the snapshot at this address.
+   *
+   * @param seal the one that will decrypt it. A forged archive can show another one at its
+   *     beginning
+   */
+  public Finding compare(String location, Seal seal) throws IOException, InterruptedException {
+    List<ListedSnapshot> witnesses = witnesses(catalog.list(), location);
+    if (witnesses.isEmpty()) {
+      return new NoEarlierSnapshot();
+    }
+    for (ListedSnapshot earlier : witnesses) {
+      try {
+        Seal other = readSeal(earlier.name());
+        if (!other.hasKeyOf(seal)) {
+          return new OtherKey(earlier.name(), other);
+        }
+      } catch (ExplainedException unreadable) {
+        return new UnknownKey(earlier.name(), unreadable.getMessage());
+      }
+    }
+    return new SameKey();
+  }
+
+  /** Uses the times at which S3 stored the objects, because a writer can choose any name. */
+  static List<ListedSnapshot> witnesses(List<ListedSnapshot> all, String location) {
+    List<ListedSnapshot> fromThis =
+        all.stream()
+            .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
+            .dropWhile(snapshot -> !location.endsWith("/" + snapshot.name().key()))
+            .toList();
+    List<ListedSnapshot> witnesses = new ArrayList<>();
+    for (Duration distance : DISTANCES) {
+      for (int i = 1; i < fromThis.size(); i++) {
+        ListedSnapshot earlier = fromThis.get(i);
+        if (!earlier.storedAt().plus(distance).isAfter(fromThis.getFirst().storedAt())
+            && !earlier.isArchived()) {
+          witnesses.add(earlier);
+          break;
+        }
+      }
+    }
+    return witnesses.stream().distinct().toList();
+  }
+
+  private Seal readSeal(SnapshotName name) throws IOException, InterruptedException {
+    Optional<BucketObject> version = catalog.find(name);
+    if (version.isEmpty()) {
+      throw new ExplainedException("The snapshot was deleted a moment ago.");
+    }
+    try (InputStream archive = catalog.open(version.get())) {
+      return SnapshotOrigin.readBeginning(archive).seal();
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package vaultsnapshot.recovery.snapshot.unseal;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.SpareKey;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.SpareKeyMaker;
+import vaultsnapshot.recovery.snapshot.SpareKeys;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
+
+/** Opens snapshots with spare keys, and asks for the recovery keys. Closing it erases them. */
+final class SpareKeyUnsealer implements AutoCloseable {
+  private final UnsealDialog dialog;
+  private final SpareKeySource source;
+  private final RememberedKeys lastKeys = new RememberedKeys();
+
+  SpareKeyUnsealer(UnsealDialog dialog, SpareKeySource source) {
+    this.dialog = dialog;
+    this.source = source;
+  }
+
+  /**
+   * Uses a spare key, or returns nothing if the cluster's KMS key works after all. A forger can
+   * make KMS fail for one snapshot, to avoid the check of its checksums.
+   *
+   * @param failure why KMS didn't open the snapshot
+   */
+  Optional<OpenSnapshot> insteadOf(SealKeyUnwrapper kms, SealedSnapshot snapshot, String failure)
+      throws IOException, InterruptedException {
+    SpareKeys spares = find(snapshot, failure);
+    if (spares.kmsWorks(kms)) {
+      return Optional.empty();
+    }
+    if (lastKeys.isEmpty()) {
+      dialog.show(new UnsealNotice.KmsFailed(failure));
+    }
+    return Optional.of(unseal(snapshot, spares));
+  }
+
+  /** Uses a spare key even if KMS works. */
+  OpenSnapshot rehearse(SealedSnapshot snapshot) throws IOException, InterruptedException {
+    SpareKeyMaker.requireKms(snapshot.seal());
+    String ifNone =
+        "The snapshot can't be decrypted without KMS. To create a spare key, run 'vault-snapshot spare-key'.";
+    return unseal(snapshot, find(snapshot, ifNone));
+  }
+
+  /**
+   * Returns the spare keys for a snapshot's KMS key.
+   *
+   * @param failure begins the message if there is none
+   */
+  private SpareKeys find(SealedSnapshot snapshot, String failure)
+      throws IOException, InterruptedException {
+    SpareKeySource.Found found = source.find(snapshot);
+    if (found.keys().isEmpty()) {
+      throw new ExplainedException(failure + "\n" + found.adviceIfNone());
+    }
+    SpareKeys fitting = new SpareKeys(snapshot, found.keys());
+    if (fitting.isEmpty()) {
+      List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
+      throw new ExplainedException(
+          "%s\nNo spare key can be used, because the snapshot names another KMS key than theirs: %s. It comes from another cluster or time, or is forged."
+              .formatted(failure, Problems.firstOf(kmsKeys, ", ")));
+    }
+    return fitting;
+  }
+
+  private OpenSnapshot unseal(SealedSnapshot snapshot, SpareKeys spares)
+      throws IOException, InterruptedException {
+    if (!lastKeys.isEmpty()) {
+      try {
+        OpenSnapshot opened = spares.unseal(lastKeys.get());
+        dialog.show(new UnsealNotice.UsedSpareKeyAgain(snapshot.source()));
+        return opened;
+      } catch (WrongKeyException otherKeys) {
+        // The user enters them.
+      }
+    }
+    dialog.show(new UnsealNotice.UsesSpareKey(snapshot.source()));
+    if (!spares.hasRecoveryKeysOfSnapshot()) {
+      dialog.show(new UnsealNotice.RecoveryKeysReplaced(spares.times()));
+    }
+    return dialog.ask(
+        KeyRequest.recoveryKeys(KeyRequest.Owner.SNAPSHOT, spares.thresholds()),
+        shares -> {
+          OpenSnapshot opened = spares.unseal(shares);
+          lastKeys.replace(shares);
+          return opened;
+        });
+  }
+
+  @Override
+  public void close() {
+    lastKeys.erase();
+  }
+}

@@ -1,0 +1,37 @@
+package vaultsnapshot.recovery.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RestoreMethodTest {
+  @ParameterizedTest
+  @CsvSource(
+      useHeadersInDisplayName = true,
+      textBlock =
+          """
+          source,        target seal  , new cluster, old cluster, may use KMS, method
+          TARGET,        awskms,        false,       UNKNOWN,     true,        PLAIN
+          TARGET,        static,        false,       UNKNOWN,     false,       REWRITTEN
+          TARGET,        awskms,        false,       RUNS,        false,       REWRITTEN
+          OTHER_NODES,   awskms,        false,       UNKNOWN,     true,        REWRITTEN
+          OTHER_CLUSTER, awskms,        false,       IS_GONE,     true,        REWRITTEN
+          OTHER_CLUSTER, awskms,        false,       IS_GONE,     false,       PLAIN
+          OTHER_CLUSTER, awskms,        false,       RUNS,        false,       REWRITTEN
+          OTHER_CLUSTER, static,        true,        UNKNOWN,     true,        PLAIN
+          OTHER_CLUSTER, static,        true,        RUNS,        true,        REWRITTEN
+          """)
+  void methodDependsOnSourceSealAndAnswer(
+      ClusterComparison.Source source,
+      String seal,
+      boolean newCluster,
+      OldCluster oldCluster,
+      boolean mayUseKms,
+      RestoreMethod expected)
+      throws Exception {
+    ClusterComparison comparison = Comparisons.of(source, seal, newCluster);
+
+    assertThat(RestoreMethod.choose(comparison, oldCluster, _ -> mayUseKms)).isEqualTo(expected);
+  }
+}

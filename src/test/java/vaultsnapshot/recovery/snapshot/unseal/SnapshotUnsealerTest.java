@@ -1,0 +1,157 @@
+package vaultsnapshot.recovery.snapshot.unseal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.read;
+import static vaultsnapshot.recovery.snapshot.OpenableSnapshots.sealed;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.OtherClusterException;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
+import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+
+/** Which keys the user is asked for, and which doubts are shown. */
+final class SnapshotUnsealerTest {
+  private static final List<byte[]> SHARES =
+      OpenableSnapshots.shares().stream().limit(3).map(OpenableSnapshots::decode).toList();
+  private static final List<byte[]> STATIC_KEY =
+      List.of(
+          OpenableSnapshots.decode(
+              OpenableSnapshots.json("static-keys.json")
+                  .getAsJsonObject("static")
+                  .get("2026-12")
+                  .getAsString()));
+
+  private final User user = new User();
+
+  @AutoClose
+  private final SnapshotUnsealer unsealer =
+      new SnapshotUnsealer(user, _ -> new SpareKeySource.Found(List.of(), "none"), Map.of());
+
+  @Test
+  void keysOfTheRunningClusterOpenSnapshotsFromBeforeARekey() throws Exception {
+    OpenSnapshot present = withShamirSeal(OpenableSnapshots.vault());
+
+    assertThat(unsealer.unsealOlder(sealed(read("vault-1.15.3.snap")), present).isAuthentic())
+        .isTrue();
+
+    assertThat(user.requests)
+        .containsExactly(KeyRequest.unsealKeys(KeyRequest.Owner.RUNNING_CLUSTER, 3));
+    assertThat(user.notices).isEmpty();
+  }
+
+  @Test
+  void snapshotOfAnotherClusterNeedsItsOwnKeys() throws Exception {
+    OpenSnapshot present = unsealer.unseal(sealed(read("snapshot.snap")));
+    SealedSnapshot other = sealed(read("static.snap"));
+
+    assertThatThrownBy(() -> unsealer.unsealWith(other, present))
+        .isInstanceOf(OtherClusterException.class);
+    assertThat(unsealer.unsealOlder(other, present).isAuthentic()).isTrue();
+
+    assertThat(user.notices).containsExactly(new UnsealNotice.NeedsOtherKeys(other.takenAt()));
+  }
+
+  @Test
+  void formerStaticKeyIsAskedForOnceInsteadOfWarningOfAForgery() throws Exception {
+    SealedSnapshot older = sealed(read("static.snap"));
+    OpenSnapshot present = afterRotation(older);
+
+    assertThat(unsealer.unsealOlder(older, present).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealOlder(older, present).isAuthentic()).isTrue();
+
+    assertThat(user.notices)
+        .containsExactly(new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"));
+  }
+
+  @Test
+  void snapshotStaysUncheckedIfTheFormerKeyIsLost() throws Exception {
+    SealedSnapshot older = sealed(read("static.snap"));
+    OpenSnapshot present = afterRotation(older);
+    user.hasFormerKey = false;
+
+    assertThat(unsealer.unsealOlder(older, present).mounts()).isNotEmpty();
+    assertThat(unsealer.unsealOlder(older, present).isAuthentic()).isFalse();
+
+    assertThat(user.notices)
+        .containsExactly(
+            new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"),
+            new UnsealNotice.NotChecked(older.seal()),
+            new UnsealNotice.NotChecked(older.seal()));
+  }
+
+  @Test
+  void recoverIsNotAskedForAFormerKey() throws Exception {
+    SealedSnapshot older = sealed(read("static.snap"));
+
+    unsealer.unsealWith(older, afterRotation(older));
+
+    assertThat(user.notices).containsExactly(new UnsealNotice.NotChecked(older.seal()));
+  }
+
+  /** Opens the cluster after it got other unseal keys, which leaves its keyring as it is. */
+  private OpenSnapshot withShamirSeal(OpenSnapshot cluster) throws Exception {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new SnapshotRewriter(
+            cluster, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))
+        .archive()
+        .writeTo(out);
+    return unsealer.unseal(sealed(out.toByteArray()), KeyRequest.Owner.RUNNING_CLUSTER);
+  }
+
+  /** Returns the cluster after its static seal got another key with another ID. */
+  private static OpenSnapshot afterRotation(SealedSnapshot before) throws IOException {
+    OpenSnapshot old = before.unseal(STATIC_KEY);
+    byte[] newKey = new byte[32];
+    Seal seal = new Seal("static", "2027-01", ByteBuffer.allocate(0));
+    return new OpenSnapshot(
+        old.archive(),
+        old.entries(),
+        old.keyring(),
+        old.rootKeys(),
+        old.rootKeyMessage(),
+        newKey,
+        List.of(newKey),
+        SealKeyUnwrapper.unavailable(),
+        List.of(seal, seal),
+        true);
+  }
+
+  private static final class User implements UnsealDialog {
+    private final List<KeyRequest> requests = new ArrayList<>();
+    private final List<UnsealNotice> notices = new ArrayList<>();
+    private boolean hasFormerKey = true;
+
+    @Override
+    public <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener) throws IOException {
+      requests.add(request);
+      return opener.open(request.kind() == KeyRequest.Kind.STATIC ? STATIC_KEY : SHARES);
+    }
+
+    @Override
+    public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.Opener<T> opener)
+        throws IOException {
+      return hasFormerKey ? Optional.of(ask(request, opener)) : Optional.empty();
+    }
+
+    @Override
+    public void show(UnsealNotice notice) {
+      notices.add(notice);
+    }
+  }
+}
