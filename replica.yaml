@@ -37,6 +37,14 @@ Parameters:
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:iam::[0-9]{12}:role/[A-Za-z0-9_+=.@/-]+[*]?)?$'
     ConstraintDescription: "Use a role's ARN. Only its last character can be *."
+  KeepDeletedDays:
+    Type: Number
+    Description: >-
+      Only with SourceRoleArn: how many days you can bring back a copy after it has expired. An attacker in the main
+      stack's account can make all copies expire. Without SourceRoleArn, it is 7 days, as in the main stack.
+    Default: 35
+    MinValue: 7
+    MaxValue: 36500
 
 Conditions:
   HasSourceAccount: !Not [!Equals [!Ref SourceRoleArn, ""]]
@@ -67,19 +75,20 @@ Resources:
         - ObjectLockEnabled: Enabled
           Rule: {DefaultRetention: {Mode: !Ref ObjectLockMode, Days: !Ref ObjectLockDays}}
         - !Ref AWS::NoValue
-      # Replication also copies tags, so these are the same rules as in template.yaml.
+      # Replication also copies tags, so these are the same rules as in template.yaml. Another account can set
+      # these tags, so its copies stay longer as noncurrent versions.
       LifecycleConfiguration:
         Rules:
           - Id: hourly
             Status: Enabled
             TagFilters: [{Key: retention, Value: hourly}]
             ExpirationInDays: !Select [0, !Split [",", !Ref RetentionDays]]
-            NoncurrentVersionExpiration: {NoncurrentDays: 7}
+            NoncurrentVersionExpiration: {NoncurrentDays: !If [HasSourceAccount, !Ref KeepDeletedDays, 7]}
           - Id: manual
             Status: Enabled
             TagFilters: [{Key: retention, Value: manual}]
             ExpirationInDays: 90
-            NoncurrentVersionExpiration: {NoncurrentDays: 7}
+            NoncurrentVersionExpiration: {NoncurrentDays: !If [HasSourceAccount, !Ref KeepDeletedDays, 7]}
           - Id: leftovers
             Status: Enabled
             AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}
@@ -115,7 +124,7 @@ Resources:
               Condition:
                 StringLike: {aws:PrincipalArn: !Ref SourceRoleArn}
             - !Ref AWS::NoValue
-          # This doesn't block replication, which uses s3:ReplicateObject and s3:ReplicateTags.
+          # This doesn't block new copies, which need s3:ReplicateObject and s3:ReplicateTags.
           - !If
             - HasAdministrators
             - Sid: OnlyAdministratorsChangeSnapshots
@@ -127,6 +136,7 @@ Resources:
                 - s3:PutObjectVersionTagging
                 - s3:DeleteObject
                 - s3:DeleteObjectVersion
+                - s3:ReplicateDelete
                 - s3:PutObjectRetention
                 - s3:PutObjectLegalHold
                 - s3:BypassGovernanceRetention

@@ -98,6 +98,38 @@ final class ReplicaAccountTest {
     assertThat(allows(EVERYTHING, request(ROLE, "kms:Decrypt").with("kms:ViaService"))).isFalse();
   }
 
+  /** Tags are copied, so the source account can make the copies expire. */
+  @Test
+  void expiredCopiesCanBeBroughtBackFor35Days() {
+    assertThat(noncurrentDays(REPLICA)).containsExactly(35, 35);
+
+    Stack longer =
+        Template.read("replica.yaml")
+            .deployed(
+                new Place("eu-west-1", "999999999999"),
+                Map.of("SourceRoleArn", ROLE, "KeepDeletedDays", "90"),
+                Map.of());
+    assertThat(noncurrentDays(longer)).containsExactly(90, 90);
+  }
+
+  /** A replication rule with such a role would add delete markers. */
+  @Test
+  void onlyAdministratorsOfTheCopysAccountReplicateDeletions() {
+    String roles = "arn:aws:iam::999999999999:role/";
+    Policies policies = new Policies(EVERYTHING, Json.objects(policy("s3:"), "Statement"));
+
+    assertThat(policies.allow(request(roles + "administrator", "s3:ReplicateDelete"))).isTrue();
+    assertThat(policies.allow(request(roles + "other", "s3:ReplicateDelete"))).isFalse();
+  }
+
+  private static List<Integer> noncurrentDays(Stack stack) {
+    JsonObject lifecycle = stack.properties("Bucket").getAsJsonObject("LifecycleConfiguration");
+    return Json.objects(lifecycle, "Rules").stream()
+        .flatMap(rule -> Json.object(rule, "NoncurrentVersionExpiration").stream())
+        .map(expiration -> expiration.get("NoncurrentDays").getAsInt())
+        .toList();
+  }
+
   private static AccessRequest request(String caller, String action) {
     return AccessRequest.of(action, action.startsWith("kms:") ? REPLICA.arn("Key") : COPY)
         .with("aws:PrincipalArn", caller)
