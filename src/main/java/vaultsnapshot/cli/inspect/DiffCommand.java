@@ -211,8 +211,11 @@ public final class DiffCommand implements Callable<Integer> {
       if (listed.name().beforeRestore()) {
         continue;
       }
-      if (listed.isArchived()) {
-        context.note("Left out: %s is archived in S3.".formatted(listed.name().key()));
+      Optional<String> unreadable = listed.whyNotReadable(store.catalog());
+      if (unreadable.isPresent()) {
+        context.note(
+            "Left out, so changes can be missing: %s. %s"
+                .formatted(listed.name().key(), unreadable.get()));
       } else {
         chosen.add(listed);
       }

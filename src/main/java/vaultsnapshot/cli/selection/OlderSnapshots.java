@@ -2,8 +2,10 @@ package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.s3.BucketObject;
 
 /**
  * Searches older snapshots for data that a newer one doesn't have. It reads all of them until one
@@ -48,8 +50,9 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       ListedSnapshot snapshot = newestFirst.get(i);
       String key = snapshot.name().key();
       context.note("Searching snapshot %d of %d.".formatted(i + 1, newestFirst.size()));
-      if (snapshot.isArchived()) {
-        context.note("Not searched: %s is archived in S3.".formatted(key));
+      Optional<String> unreadable = whyNotReadable(snapshot);
+      if (unreadable.isPresent()) {
+        context.note("Not searched: %s. %s".formatted(key, unreadable.get()));
       } else if (snapshot.name().beforeRestore()) {
         // Its values may be the wrong ones that made the restore necessary.
         context.note(
@@ -58,6 +61,17 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
       } else if (reader.read(key)) {
         return;
       }
+    }
+  }
+
+  private Optional<String> whyNotReadable(ListedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    if (!BucketObject.mayBeArchived(snapshot.storageClass())) {
+      // This saves the connection.
+      return Optional.empty();
+    }
+    try (CatalogConnection store = CatalogConnection.open(context)) {
+      return snapshot.whyNotReadable(store.catalog());
     }
   }
 }

@@ -1,7 +1,9 @@
 package vaultsnapshot.core.catalog;
 
 import java.time.Instant;
+import java.util.Optional;
 import vaultsnapshot.core.config.EventReader;
+import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
 /**
@@ -14,7 +16,16 @@ import vaultsnapshot.core.s3.BucketObject;
 public record ListedSnapshot(
     SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
 
-  /** Whether the object must be restored from an archive before anything can read it. */
+  /** Says why the snapshot can't be read now. Asks S3 only if its storage class allows that. */
+  public Optional<String> whyNotReadable(SnapshotCatalog catalog)
+      throws BucketException, InterruptedException {
+    if (!BucketObject.mayBeArchived(storageClass)) {
+      return Optional.empty();
+    }
+    return catalog.find(name).flatMap(found -> found.whyNotReadable(catalog.bucket().settings()));
+  }
+
+  /** Whether its storage class is an archive. It can still be readable: {@link #whyNotReadable}. */
   public boolean isArchived() {
     return BucketObject.ARCHIVES.contains(storageClass);
   }

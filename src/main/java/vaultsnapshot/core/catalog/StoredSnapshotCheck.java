@@ -13,7 +13,6 @@ import vaultsnapshot.core.catalog.VerificationReport.Finding;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.s3.BucketObject.Availability;
 
 /**
  * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum.
@@ -35,14 +34,15 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
-    if (version.isReadable()) {
+    Optional<String> unreadable = version.whyNotReadable(catalog.bucket().settings());
+    if (unreadable.isEmpty()) {
       try {
         content = Optional.of(catalog.verify(version, onBytes, seal));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }
     } else {
-      problems.add(unreadableReason(version));
+      problems.add("The snapshot can't be read. " + unreadable.get());
     }
     Optional<Receipt> receipt = checkReceipt(name, version, problems);
     content.ifPresent(found -> {
@@ -50,14 +50,6 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
     });
     return new Finding(version.key(), version.sizeBytes(), content, problems);
-  }
-
-  private static String unreadableReason(BucketObject version) {
-    return version.availability() == Availability.ARCHIVED
-        ? "The snapshot is archived in the storage class %s. Restore the object first: aws s3api restore-object"
-            .formatted(version.storageClass())
-        : "S3 is still restoring the snapshot from the storage class %s. Try again in an hour"
-            .formatted(version.storageClass());
   }
 
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */

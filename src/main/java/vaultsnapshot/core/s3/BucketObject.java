@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * What S3 says about one version of an object.
@@ -31,6 +32,8 @@ public record BucketObject(
     Optional<String> replicationStatus) {
   /** The storage classes whose objects must be restored before anything can read them. */
   public static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
+
+  private static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
 
   /** The default storage class, which S3 leaves out of its answers. */
   public static final String STANDARD = "STANDARD";
@@ -80,6 +83,37 @@ public record BucketObject(
 
   public boolean isReadable() {
     return availability == Availability.READABLE;
+  }
+
+  /**
+   * Returns whether an object of this class can be unreadable. A listing shows only the class,
+   * which stays the same when S3 restores an object, or archives one with Intelligent-Tiering.
+   */
+  public static boolean mayBeArchived(String storageClass) {
+    return ARCHIVES.contains(storageClass) || storageClass.equals(INTELLIGENT_TIERING);
+  }
+
+  /** Says why the object can't be read now, and what to do. The text can end with a command. */
+  public Optional<String> whyNotReadable(StorageSettings settings) {
+    return switch (availability) {
+      case READABLE -> Optional.empty();
+      case RESTORING ->
+          Optional.of(
+              "S3 is still restoring it from the storage class %s. Try again in an hour"
+                  .formatted(storageClass));
+      case ARCHIVED ->
+          Optional.of(
+              "It is archived in the storage class %s. Restoring it takes up to 12 hours. To begin, run: %s"
+                  .formatted(storageClass, restoreCommand(settings)));
+    };
+  }
+
+  private String restoreCommand(StorageSettings settings) {
+    // Intelligent-Tiering moves the object back instead of copying it, and refuses a number of
+    // days.
+    String request = storageClass.equals(INTELLIGENT_TIERING) ? "'{}'" : "Days=7";
+    return "aws s3api restore-object --bucket %s --key %s --restore-request %s"
+        .formatted(bucket, Printable.shellWord(settings.fullKey(key)), request);
   }
 
   /** Returns the id of the run that stored the snapshot; empty if another tool stored it. */

@@ -34,18 +34,17 @@ final class OlderSnapshotsTest {
                 false,
                 InstantSource.system()),
             List.of(
-                snapshot("2026-12-09", "STANDARD"),
-                snapshot("2026-12-08", "GLACIER"),
+                snapshot("2026-12-09"),
                 new ListedSnapshot(
                     new SnapshotName("prod", Instant.EPOCH, Optional.of("before-restore")),
                     Instant.EPOCH,
                     0,
                     "STANDARD",
                     true),
-                snapshot("2026-12-07", "STANDARD"),
-                snapshot("2026-12-06", "STANDARD"),
-                snapshot("2026-12-05", "STANDARD")));
-    assertThat(older.describe()).isEqualTo("6 older snapshots (13 MB)");
+                snapshot("2026-12-07"),
+                snapshot("2026-12-06"),
+                snapshot("2026-12-05")));
+    assertThat(older.describe()).isEqualTo("5 older snapshots (10 MB)");
 
     List<String> read = new ArrayList<>();
     older.search(key -> {
@@ -58,15 +57,12 @@ final class OlderSnapshotsTest {
             "prod/20261207T000000Z.snap",
             "prod/20261206T000000Z.snap");
     assertThat(err.toString(StandardCharsets.UTF_8))
-        .contains(
-            "Not searched: prod/20261208T000000Z.snap is archived",
-            "before-restore.snap was taken just before a restore",
-            "snapshot 5 of 6");
+        .contains("before-restore.snap was taken just before a restore", "snapshot 4 of 5");
   }
 
-  private static ListedSnapshot snapshot(String day, String storageClass) {
+  private static ListedSnapshot snapshot(String day) {
     Instant time = Instant.parse(day + "T00:00:00Z");
     return new ListedSnapshot(
-        new SnapshotName("prod", time, Optional.empty()), time, 2_500_000, storageClass, true);
+        new SnapshotName("prod", time, Optional.empty()), time, 2_500_000, "STANDARD", true);
   }
 }

@@ -46,4 +46,22 @@ final class BucketObjectTest {
         .extracting(BucketObject::storageClass, BucketObject::availability)
         .containsExactly(expectedClass, expectedState);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {"GLACIER|Days=7", "DEEP_ARCHIVE|Days=7", "INTELLIGENT_TIERING|'{}'"})
+  void printedCommandFitsTheStorageClass(String storageClass, String request) throws Exception {
+    bucket.put("key", new byte[1], Map.of());
+    bucket.header("key", "x-amz-storage-class", storageClass);
+    if (storageClass.equals("INTELLIGENT_TIERING")) {
+      bucket.header("key", "x-amz-archive-status", "ARCHIVE_ACCESS");
+    }
+    BucketObject archived = bucket.bucket(FakeBucket.SETTINGS).head("key").orElseThrow();
+
+    assertThat(BucketObject.mayBeArchived(storageClass)).isTrue();
+    assertThat(archived.whyNotReadable(FakeBucket.SETTINGS).orElseThrow())
+        .endsWith("--key key --restore-request " + request);
+  }
 }

@@ -68,7 +68,8 @@ public record EarlierKeys(SnapshotCatalog catalog) {
   }
 
   /** Uses the times at which S3 stored the objects, because a writer can choose any name. */
-  static List<ListedSnapshot> witnesses(List<ListedSnapshot> all, String location) {
+  List<ListedSnapshot> witnesses(List<ListedSnapshot> all, String location)
+      throws IOException, InterruptedException {
     List<ListedSnapshot> fromThis =
         all.stream()
             .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
@@ -79,7 +80,7 @@ public record EarlierKeys(SnapshotCatalog catalog) {
       for (int i = 1; i < fromThis.size(); i++) {
         ListedSnapshot earlier = fromThis.get(i);
         if (!earlier.storedAt().plus(distance).isAfter(fromThis.getFirst().storedAt())
-            && !earlier.isArchived()) {
+            && earlier.whyNotReadable(catalog).isEmpty()) {
           witnesses.add(earlier);
           break;
         }

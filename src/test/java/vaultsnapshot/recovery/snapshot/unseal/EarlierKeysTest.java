@@ -5,22 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.s3.FakeBucket;
 
 final class EarlierKeysTest {
+  @AutoClose private final FakeBucket bucket = new FakeBucket();
+
   @Test
-  void forgeriesWithOldNamesDontVouchForEachOther() {
+  void forgeriesWithOldNamesDontVouchForEachOther() throws Exception {
     ListedSnapshot today = snapshot("09T06", "09T06");
     ListedSnapshot yesterday = snapshot("08T06", "08T06");
     ListedSnapshot forged = snapshot("02T00", "09T08");
     ListedSnapshot alsoForged = snapshot("01T00", "09T07");
 
     assertThat(
-            EarlierKeys.witnesses(
-                List.of(today, yesterday, forged, alsoForged),
-                "s3://bucket/" + forged.name().key()))
+            new EarlierKeys(bucket.catalog())
+                .witnesses(
+                    List.of(today, yesterday, forged, alsoForged),
+                    "s3://bucket/" + forged.name().key()))
         .containsExactly(alsoForged, yesterday);
   }
 

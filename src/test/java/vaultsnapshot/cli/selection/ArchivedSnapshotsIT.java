@@ -1,0 +1,97 @@
+package vaultsnapshot.cli.selection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+
+/** The older of two snapshots is in Glacier. The engine {@code gone/} was disabled between them. */
+final class ArchivedSnapshotsIT {
+  private static final String BUCKET = "archived";
+  private static final String OLDER = "prod/20251224T120000Z.snap";
+  private static final String NEWER = "prod/20251224T130000Z.snap";
+  private static final Map<String, String> VARIABLES =
+      Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "prod");
+
+  private final CommandRunner cli = new CommandRunner(VARIABLES);
+
+  @Test
+  void snapshotIsReadAsSoonAsThePrintedCommandHasRestoredIt() throws Exception {
+    LocalAws.shared().createBucket(BUCKET);
+    put(OLDER, "before-disable.snap", "GLACIER");
+    put(NEWER, "snapshot.snap", "STANDARD");
+    assertThat(searched()).isEmpty();
+    Matcher command = Pattern.compile("aws (s3api restore-object .*)").matcher(history().err());
+    assertThat(command.find()).isTrue();
+
+    runAws(command.group(1));
+
+    assertThat(searched()).containsExactly(OLDER);
+    Result history = history();
+    assertThat(history.exitCode()).as(history.err()).isEqualTo(ExitCode.SUCCESS);
+    assertThat(history.out()).containsPattern("2025-12-24T13:00:00Z +\\d+ +\\d+ +[1-9]");
+  }
+
+  private Result history() {
+    return cli.answer(OpenableSnapshots.shares(), "diff", "--since", "2025-12-24");
+  }
+
+  /** Returns the keys that {@code recover} reads for a path that the newest snapshot lacks. */
+  private static List<String> searched() throws Exception {
+    Map<String, String> variables = new HashMap<>(LocalAws.shared().environment());
+    variables.putAll(VARIABLES);
+    PrintStream nowhere =
+        new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+    CommandContext context =
+        new CommandContext(
+            variables,
+            InputStream.nullInputStream(),
+            nowhere,
+            nowhere,
+            false,
+            InstantSource.system());
+    List<String> keys = new ArrayList<>();
+    OlderSnapshots.before(context, "s3://" + BUCKET + "/" + NEWER).search(keys::add);
+    return keys;
+  }
+
+  private static void runAws(String arguments) throws Exception {
+    ProcessBuilder aws =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "'%s' -m awscli %s".formatted(InstalledTools.localstackPython(), arguments))
+            .redirectErrorStream(true);
+    aws.environment().putAll(LocalAws.shared().environment());
+    aws.environment().put("AWS_CA_BUNDLE", LocalAws.shared().caFile().toString());
+    Process process = aws.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  private static void put(String key, String file, String storageClass) {
+    LocalAws.shared()
+        .s3()
+        .putObject(
+            object -> object.bucket(BUCKET).key(key).storageClass(storageClass),
+            RequestBody.fromFile(OpenableSnapshots.file(file)));
+  }
+}
