@@ -7,8 +7,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import vaultsnapshot.core.archive.ArchiveWriter;
+import vaultsnapshot.core.stream.BulkReadInputStream;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -49,24 +54,43 @@ public final class RewrittenArchive {
     return out.count;
   }
 
-  /**
-   * Opens the archive. Another thread writes it while you read. If that fails, the stream ends
-   * early.
-   */
+  /** Opens the archive. Another thread writes it while you read. If that fails, so does a read. */
   public InputStream open() throws IOException {
     PipedInputStream archive = new PipedInputStream(1 << 16);
     PipedOutputStream out = new PipedOutputStream(archive);
-    Thread.ofPlatform()
-        .daemon()
-        .name("snapshot-rewriter")
-        .start(() -> {
+    FutureTask<Boolean> writer =
+        new FutureTask<>(() -> {
           try (out) {
             writeTo(out);
-          } catch (IOException closed) {
-            // The reader notices the missing bytes.
+            return true;
           }
         });
-    return archive;
+    Thread.ofPlatform().daemon().name("snapshot-rewriter").start(writer);
+    return new BulkReadInputStream() {
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        int count = archive.read(buffer, offset, length);
+        if (count < 0) {
+          requireSuccess(writer);
+        }
+        return count;
+      }
+
+      @Override
+      public void close() throws IOException {
+        archive.close();
+      }
+    };
+  }
+
+  /** A pipe only ends early, and doesn't say why. */
+  private static void requireSuccess(Future<Boolean> writer) throws IOException {
+    try {
+      Task.await(writer);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ClosedByInterruptException();
+    }
   }
 
   /** Writes the archive. Its size is the same each time. */

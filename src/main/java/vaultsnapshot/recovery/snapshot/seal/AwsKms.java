@@ -10,6 +10,7 @@ import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.KmsClientBuilder;
 import software.amazon.awssdk.services.kms.model.DisabledException;
@@ -46,14 +47,14 @@ final class AwsKms implements KeyService {
       throw new ExplainedException(
           "The snapshot names no valid KMS key, so it can't be decrypted. Use another snapshot.");
     }
-    if (keyArn.contains(":key/mrk-")) {
-      // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
+    // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
+    Optional<String> replica = replicaInUsersRegion(keyArn);
+    String aboutReplica = isMultiRegion(keyArn) ? " Or set AWS_REGION to a replica's Region." : "";
+    if (replica.isPresent()) {
       try (KmsClient kms = client().build()) {
-        String region = kms.serviceClientConfiguration().region().id();
-        return decrypt(
-            kms, keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region), wrappedKey, beforeUse);
-      } catch (SdkException noReplica) {
-        // The key's own Region follows.
+        return decrypt(kms, replica.get(), wrappedKey, beforeUse);
+      } catch (SdkException failure) {
+        aboutReplica = describeReplica(failure, replica.get());
       }
     }
     try (KmsClient kms = client().region(Region.of(arn.group(1))).build()) {
@@ -65,15 +66,37 @@ final class AwsKms implements KeyService {
     } catch (SdkException failure) {
       throw new UnavailableKeyException(
           Printable.line(
-              "AWS KMS didn't decrypt: %s. %s%s."
-                  .formatted(
-                      failure.getMessage(),
-                      advice(failure, keyArn),
-                      keyArn.contains(":key/mrk-")
-                          ? ", or set AWS_REGION to a replica's Region"
-                          : "")),
+              "AWS KMS didn't decrypt: %s. %s.%s"
+                  .formatted(failure.getMessage(), advice(failure, keyArn), aboutReplica)),
           failure);
     }
+  }
+
+  private static boolean isMultiRegion(String keyArn) {
+    return keyArn.contains(":key/mrk-");
+  }
+
+  /** Returns the ARN that a replica would have, unless the user is in the key's own Region. */
+  private static Optional<String> replicaInUsersRegion(String keyArn) {
+    if (!isMultiRegion(keyArn)) {
+      return Optional.empty();
+    }
+    try {
+      String region = DefaultAwsRegionProviderChain.builder().build().getRegion().id();
+      String replica = keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region);
+      return replica.equals(keyArn) ? Optional.empty() : Optional.of(replica);
+    } catch (SdkClientException noRegion) {
+      return Optional.empty();
+    }
+  }
+
+  private static String describeReplica(SdkException failure, String replicaArn) {
+    if (failure instanceof NotFoundException) {
+      return " There is no replica %s. If the key has one elsewhere, set AWS_REGION to a replica's Region."
+          .formatted(replicaArn);
+    }
+    return " The replica in your Region didn't decrypt either: %s. %s."
+        .formatted(failure.getMessage(), advice(failure, replicaArn));
   }
 
   private static String advice(SdkException failure, String keyArn) {

@@ -70,6 +70,15 @@ final class AwsKmsTest {
         .hasMessageContaining("set AWS_REGION to a replica's Region");
   }
 
+  @Test
+  void errorKeepsTheAnswerOfTheReplica() {
+    answer(400, "{\"__type\":\"AccessDeniedException\",\"message\":\"not for this role\"}");
+    answer(400, "{\"__type\":\"KeyUnavailableException\",\"message\":\"Region is down\"}");
+    assertThatThrownBy(() -> key.unwrap(LOST, new byte[] {1}))
+        .hasMessageContainingAll("Region is down", "not for this role", "kms:Decrypt on " + REPLICA)
+        .hasMessageNotContaining("set AWS_REGION");
+  }
+
   private String usedKey() throws InterruptedException {
     return JsonParser.parseString(kms.takeRequest().getBody().utf8())
         .getAsJsonObject()
