@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -63,6 +64,7 @@ final class ToStringTest {
           Map.entry(Instant.class, Instant.EPOCH),
           Map.entry(InstantSource.class, InstantSource.system()),
           Map.entry(ByteBuffer.class, ByteBuffer.allocate(0)),
+          Map.entry(ModuleDescriptor.Version.class, ModuleDescriptor.Version.parse("2.0.1")),
           Map.entry(X509Certificate.class, CLIENT.certificate()),
           Map.entry(PrivateKey.class, CLIENT.keyPair().getPrivate()));
 

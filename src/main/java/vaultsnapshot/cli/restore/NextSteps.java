@@ -48,10 +48,10 @@ final class NextSteps {
     ClusterComparison comparison = plan.comparison();
     boolean rewritten = plan.isRewritten();
     if (comparison.newCluster() && !rewritten) {
-      return RestoreTexts.oldVersionReminder(plan)
+      return RestoreTexts.reminders(plan)
           + completeNewCluster(comparison, result.sealed())
           + "\n"
-          + (result.sealed() ? "" : RestoreTexts.mounts(result.mounts()))
+          + (result.sealed() ? "" : checks(result))
           + pause(plan, result).stripTrailing();
     }
     String report = RestoreTexts.report(plan.replacement().report());
@@ -64,9 +64,9 @@ final class NextSteps {
         .formatted(
             headline(result, report)
                 + report
-                + RestoreTexts.mounts(result.mounts())
+                + checks(result)
                 + pause(plan, result)
-                + RestoreTexts.oldVersionReminder(plan)
+                + RestoreTexts.reminders(plan)
                 + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
             restarts(comparison, result.nodesToRestart()),
             rewritten
@@ -74,6 +74,10 @@ final class NextSteps {
                 : "Log in with a token or user from before the snapshot.",
             word(comparison.target().address()),
             comparison.target().program());
+  }
+
+  private static String checks(RestoreResult result) {
+    return RestoreTexts.mounts(result.mounts()) + RestoreTexts.policies(result.policies());
   }
 
   private static String headline(RestoreResult result, String report) {

@@ -17,6 +17,7 @@ import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -24,6 +25,7 @@ import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.SnapshotMeta;
+import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
@@ -33,6 +35,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.Incoming;
 import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.PlainRestore;
 import vaultsnapshot.recovery.restore.Replacement;
@@ -43,8 +46,11 @@ import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Restores a cluster from a snapshot. */
@@ -116,7 +122,8 @@ public final class RestoreCommand implements Callable<Integer> {
       SnapshotOrigin origin = new SnapshotOrigin();
       SnapshotMeta meta = snapshot.verify(context, origin).meta();
       ClusterComparison comparison =
-          new ClusterComparison(target, snapshot.clusterId(), meta, origin, newCluster);
+          new ClusterComparison(
+              target, snapshot.clusterId(), reportedVersion(snapshot), meta, origin, newCluster);
       comparison.requirePossible();
       OldCluster oldCluster = typedDecision();
       RestoreMethod method =
@@ -127,14 +134,11 @@ public final class RestoreCommand implements Callable<Integer> {
       if (method.with(oldCluster) == RestoreMethod.REWRITTEN) {
         return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
       }
-      Task<InputStream> upload =
-          () ->
-              new ProgressLine(context)
-                  .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
-      Replacement plain =
-          PlainRestore.prepare(comparison, upload, snapshot.sizeBytes(), unsealer.services());
+      Replacement plain = plain(snapshot, comparison, unsealer.services());
       return askAndRestore(
-          cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, plain));
+          cluster,
+          snapshot,
+          RestorePlan.of(cluster.until(Deadlines.transfer()), comparison, oldCluster, plain));
     }
   }
 
@@ -151,6 +155,25 @@ public final class RestoreCommand implements Callable<Integer> {
       return OldCluster.RUNS;
     }
     return move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
+  }
+
+  private static Optional<String> reportedVersion(SelectedSnapshot snapshot) {
+    if (snapshot instanceof SnapshotInBucket stored) {
+      return Optional.ofNullable(stored.version().metadata().get(ObjectMetadata.VAULT_VERSION));
+    }
+    return Optional.empty();
+  }
+
+  private PlainRestore plain(
+      SelectedSnapshot snapshot, ClusterComparison comparison, SealServices services) {
+    Task<MountTableSize> mountTable =
+        () -> MountTableSize.read(snapshot.open(Deadlines.transfer()));
+    Task<InputStream> upload =
+        () ->
+            new ProgressLine(context)
+                .follow(snapshot.open(Deadlines.transfer()), "Restoring", snapshot.sizeBytes());
+    return new PlainRestore(
+        new Incoming.Unchanged(comparison, mountTable, services), upload, snapshot.sizeBytes());
   }
 
   /** Asks for all keys before the questions whose answers appear on the screen. */
@@ -176,9 +199,15 @@ public final class RestoreCommand implements Callable<Integer> {
         OldCluster oldCluster = askIfUnknown(snapshot, comparison, known);
         Replacement rewritten =
             RewrittenRestore.prepare(
-                source, target, oldCluster.purpose(), comparison.target().plugins());
+                source,
+                comparison.reported(ServerVersion.of(source)),
+                target,
+                oldCluster.purpose(),
+                comparison.target().plugins());
         return askAndRestore(
-            cluster, snapshot, RestorePlan.of(cluster, comparison, oldCluster, rewritten));
+            cluster,
+            snapshot,
+            RestorePlan.of(cluster.until(Deadlines.transfer()), comparison, oldCluster, rewritten));
       }
     }
   }

@@ -12,6 +12,7 @@ import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.PlainRestore;
@@ -23,8 +24,6 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints before it changes a cluster. */
 public final class RestoreTexts {
-
-  private static final String TAINTED = "tainted";
 
   private RestoreTexts() {}
 
@@ -75,9 +74,10 @@ public final class RestoreTexts {
             otherCluster(snapshot, comparison, clusterName),
             undecided(plan),
             otherServer(comparison, replacement),
-            sealable(plan))
+            sealable(plan),
+            plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
         + report(replacement.report())
-        + row("Needed", needed(comparison), oldVersion(plan), String.join("\n", plan.needs()));
+        + row("Needed", needed(comparison), String.join("\n", plan.needs()));
   }
 
   /** Returns whole lines that name what won't work as before. */
@@ -91,11 +91,11 @@ public final class RestoreTexts {
   static String mounts(MountCheck check) {
     List<String> silent = new ArrayList<>();
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
-    if (check.silent().values().stream().anyMatch(error -> !error.contains(TAINTED))) {
+    if (check.hasUntainted()) {
       silent.add(
           "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
     }
-    if (check.silent().values().stream().anyMatch(error -> error.contains(TAINTED))) {
+    if (check.hasTainted()) {
       silent.add(
           "A tainted mount was being disabled or moved when the snapshot was taken. To get its data back, use 'recover' with an earlier snapshot.");
     }
@@ -108,6 +108,20 @@ public final class RestoreTexts {
             ? ""
             : "It wasn't checked whether the engines and login methods%s answer, because your token can't list them now.\n"
                 .formatted(where));
+  }
+
+  /** Returns whole lines about the policies that the server can't read or wasn't asked for. */
+  static String policies(PolicyCheck check) {
+    List<String> broken = new ArrayList<>();
+    check.broken().forEach((path, error) -> broken.add(Printable.line(path + ": " + error)));
+    if (!broken.isEmpty()) {
+      broken.add(
+          "The cluster refuses all tokens with these policies. Correct them, and write them again. To read their texts, use 'open' with the snapshot's own product and version.");
+    }
+    return row("Broken", broken.toArray(String[]::new))
+        + (check.complete()
+            ? ""
+            : "Not all policies were checked, because your token can't read them now.\n");
   }
 
   /** Returns the texts below each other beside their label, or nothing if all are empty. */
@@ -209,18 +223,9 @@ public final class RestoreTexts {
         : newSeal(comparison);
   }
 
-  private static String oldVersion(RestorePlan plan) {
-    return plan.replacement() instanceof PlainRestore plain && plain.oldVersionFailure().isPresent()
-        ? "This snapshot needs an old version of the seal's key (%s). If that version is disabled, the cluster stays sealed after its next restart.\nMake sure that it is enabled before you confirm. The command couldn't check it: %s"
-            .formatted(
-                Printable.line(plan.comparison().origin().seal().keyId()),
-                Printable.line(plain.oldVersionFailure().get()))
-        : "";
-  }
-
-  /** Returns a whole line for the result, because a script doesn't stop at the plan. */
-  static String oldVersionReminder(RestorePlan plan) {
-    return oldVersion(plan).lines().limit(1).map(line -> line + "\n").collect(Collectors.joining());
+  /** Returns whole lines for the result, because a script doesn't stop at the plan. */
+  static String reminders(RestorePlan plan) {
+    return row("Warning", plan.warnings().stream().map(WarningTexts::risk).toArray(String[]::new));
   }
 
   /** Returns how to change the nodes' seal, if they need another one. */

@@ -84,6 +84,18 @@ public record DataApi(
         .orElse(List.of());
   }
 
+  /** Returns false if the token may not read the path, and fails after any other error. */
+  public boolean tryToRead(String path) throws VaultException, InterruptedException {
+    VaultResponse response = send(request(VaultOperation.READ_SECRET, path, ""));
+    if (response.status() == 403) {
+      return false;
+    }
+    if (response.status() != 200 && !response.isNotFound()) {
+      throw response.failure("");
+    }
+    return true;
+  }
+
   /** Fails unless the engine or login method at this path returns its help. */
   public void requireHelp(String mount) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));

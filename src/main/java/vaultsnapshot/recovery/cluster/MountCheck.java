@@ -24,16 +24,16 @@ import vaultsnapshot.core.vault.http.VaultException;
 public record MountCheck(Map<String, String> silent, List<String> unchecked) {
   public static final MountCheck NOT_POSSIBLE = new MountCheck(Map.of(), List.of(""));
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+  static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
   /** Asks each mount in each namespace. */
   public static MountCheck ofAll(VaultSession session, boolean openBao)
       throws IOException, InterruptedException {
     // So many requests at once can exceed a rate limit quota that the snapshot has brought.
     VaultSession cluster = session.with(RateLimitWait.upTo(ANSWER_LIMIT));
-    List<String> namespaces = new ArrayList<>(List.of(""));
+    List<String> namespaces;
     try {
-      namespaces.addAll(openBao ? cluster.data("").scan("sys/namespaces") : List.of());
+      namespaces = namespaces(cluster, openBao);
     } catch (VaultException refused) {
       return NOT_POSSIBLE;
     }
@@ -53,6 +53,31 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       }
     });
     return new MountCheck(silent, unchecked);
+  }
+
+  /** Returns the empty name of the root namespace, and all others with a slash at their end. */
+  static List<String> namespaces(VaultSession cluster, boolean openBao)
+      throws VaultException, InterruptedException {
+    List<String> namespaces = new ArrayList<>(List.of(""));
+    if (openBao) {
+      namespaces.addAll(cluster.data("").scan("sys/namespaces"));
+    }
+    return namespaces;
+  }
+
+  /** Returns whether one was being disabled or moved when the snapshot was taken. */
+  public boolean hasTainted() {
+    return silent.values().stream().anyMatch(MountCheck::isTainted);
+  }
+
+  /** Returns whether one is silent for another reason, which is usually its plugin. */
+  public boolean hasUntainted() {
+    return !silent.values().stream().allMatch(MountCheck::isTainted);
+  }
+
+  /** Only this word in Vault's answer shows it. */
+  private static boolean isTainted(String error) {
+    return error.contains("tainted");
   }
 
   /**

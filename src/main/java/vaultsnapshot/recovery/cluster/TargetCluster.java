@@ -22,6 +22,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
@@ -34,6 +35,9 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * @param standbys the addresses of the other nodes by their IDs
  * @param raftAddresses the host and port of each node for traffic between nodes
  * @param hostNames the names that people may use for the cluster, the best one first
+ * @param newestVersion the newest that ever ran with this data. After a rollback, it isn't {@link
+ *     #version}
+ * @param nonVoters the IDs of OpenBao's nodes that must never vote
  */
 public record TargetCluster(
     ActiveNode node,
@@ -43,7 +47,8 @@ public record TargetCluster(
     List<String> hostNames,
     ClusterContents contents,
     Seal seal,
-    boolean openBao,
+    ServerVersion newestVersion,
+    Set<String> nonVoters,
     PluginCatalog plugins) {
   /** Reads what a restore would replace. */
   public static TargetCluster read(VaultSession cluster) throws IOException, InterruptedException {
@@ -60,8 +65,18 @@ public record TargetCluster(
         hostNames(cluster, addresses(standbys, address)),
         ClusterContents.read(cluster),
         origin.seal(),
-        origin.isOpenBao(),
+        origin.newestVersion(),
+        origin.nonVoters(),
         new PluginCatalog(cluster));
+  }
+
+  public boolean openBao() {
+    return newestVersion.openBao();
+  }
+
+  /** Returns the version that the active node runs. */
+  public ServerVersion version() {
+    return newestVersion.reporting(node.version());
   }
 
   /** Returns the nodes' own addresses for clients. The active node's is the last. */
@@ -75,7 +90,7 @@ public record TargetCluster(
 
   /** Returns the name of the product's command line, for printed commands. */
   public String program() {
-    return openBao ? "bao" : "vault";
+    return openBao() ? "bao" : "vault";
   }
 
   /**

@@ -10,17 +10,20 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 
 /**
  * Compares a snapshot with the cluster whose data it will replace.
  *
  * @param clusterId the ID of the snapshot's cluster; a file doesn't show it
+ * @param reportedVersion what the snapshot's server said about itself; a file doesn't show it
  * @param newCluster whether the target is a new node that has other keys than the snapshot
  */
 public record ClusterComparison(
     TargetCluster target,
     Optional<String> clusterId,
+    Optional<String> reportedVersion,
     SnapshotMeta meta,
     SnapshotOrigin origin,
     boolean newCluster) {
@@ -52,6 +55,15 @@ public record ClusterComparison(
    */
   public boolean acceptsClusterName() {
     return source() == Source.TARGET || target.contents().isEmpty();
+  }
+
+  /**
+   * Returns the version that took the snapshot, if its server has reported that.
+   *
+   * @param stored what the data shows. After a rollback, that is still the newer version
+   */
+  public ServerVersion reported(ServerVersion stored) {
+    return stored.reporting(reportedVersion.orElse(""));
   }
 
   /** Returns whether the user should still say if the snapshot's cluster runs. */

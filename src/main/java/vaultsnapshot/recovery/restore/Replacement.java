@@ -8,6 +8,9 @@ public interface Replacement {
   /** Names what won't work as it did in the snapshot's cluster. */
   RewriteReport report();
 
+  /** Returns what the checks of the target must know. */
+  Incoming incoming();
+
   /** Replaces the cluster's data, and waits until the cluster has applied it. */
   void run(Restore restore) throws IOException, InterruptedException;
 }

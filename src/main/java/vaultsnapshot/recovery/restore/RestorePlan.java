@@ -2,16 +2,17 @@ package vaultsnapshot.recovery.restore;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
@@ -20,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
 /**
  * What {@code restore} will do. Computing it changes nothing.
  *
+ * @param warnings what the checks of the target have found
  * @param needs what the restored data needs outside itself
  * @param sealable the namespaces whose children won't answer afterwards
  */
@@ -27,6 +29,7 @@ public record RestorePlan(
     ClusterComparison comparison,
     OldCluster oldCluster,
     Replacement replacement,
+    List<TargetWarning> warnings,
     List<String> needs,
     List<SealableNamespace> sealable) {
   /** Asks the cluster for the rest of the plan. */
@@ -36,8 +39,8 @@ public record RestorePlan(
       OldCluster oldCluster,
       Replacement replacement)
       throws IOException, InterruptedException {
-    requirePermission(
-        cluster, "sys/storage/raft/snapshot" + (comparison.newCluster() ? "-force" : ""));
+    List<TargetWarning> warnings =
+        TargetCheck.runAll(cluster, comparison.target(), replacement.incoming());
     // The namespaces of another cluster's snapshot arrive sealed, and unsealing loads their
     // children.
     List<SealableNamespace> sealable =
@@ -48,17 +51,7 @@ public record RestorePlan(
         replacement instanceof RewrittenRestore
             ? replacement.report().needs()
             : needsOfSealed(cluster, comparison);
-    return new RestorePlan(comparison, oldCluster, replacement, needs, sealable);
-  }
-
-  /** Makes a dry run fail too. Skips the check if the token may not read its capabilities. */
-  private static void requirePermission(VaultSession cluster, String path)
-      throws IOException, InterruptedException {
-    if (!Task.unlessRefused(() -> cluster.may("update", path)).orElse(true)) {
-      throw new ExplainedException(
-          "Your token may not restore. The cluster was not changed. Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }"
-              .formatted(path));
-    }
+    return new RestorePlan(comparison, oldCluster, replacement, warnings, needs, sealable);
   }
 
   /** Without keys, a snapshot shows only the names of its plugins. The cluster may know more. */
@@ -107,10 +100,16 @@ public record RestorePlan(
     boolean sealed = restore.sealedItself() && restore.effect() != Effect.APPLIED;
     PauseState pause =
         sealed ? PauseState.NONE : PauseState.afterRestore(restore.session().data(""));
-    MountCheck mounts =
-        sealed || pause.mayBePaused()
-            ? MountCheck.NOT_POSSIBLE
-            : MountCheck.ofAll(restore.session(), target().openBao());
-    return new RestoreResult(sealed, restore.nodesToRestart(), pause, mounts);
+    List<URI> restarts = restore.nodesToRestart();
+    if (sealed || pause.mayBePaused()) {
+      return new RestoreResult(
+          sealed, restarts, pause, MountCheck.NOT_POSSIBLE, PolicyCheck.NOT_POSSIBLE);
+    }
+    return new RestoreResult(
+        false,
+        restarts,
+        pause,
+        MountCheck.ofAll(restore.session(), target().openBao()),
+        PolicyCheck.ofAll(restore.session(), target().openBao()));
   }
 }

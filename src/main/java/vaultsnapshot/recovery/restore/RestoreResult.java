@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.List;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.PolicyCheck;
 
 /**
  * What a restore has done.
@@ -13,9 +14,13 @@ import vaultsnapshot.recovery.cluster.PauseState;
  * @param pause what became of a pause that the snapshot contained
  */
 public record RestoreResult(
-    boolean sealed, List<URI> nodesToRestart, PauseState pause, MountCheck mounts) {
+    boolean sealed,
+    List<URI> nodesToRestart,
+    PauseState pause,
+    MountCheck mounts,
+    PolicyCheck policies) {
   /** Returns false if the command has seen that clients can't use all of the data. */
   public boolean isUsable() {
-    return !pause.mayBePaused() && mounts.silent().isEmpty();
+    return !pause.mayBePaused() && mounts.silent().isEmpty() && policies.broken().isEmpty();
   }
 }

@@ -32,6 +32,7 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
@@ -44,6 +45,8 @@ public final class TemporaryServer implements AutoCloseable {
 
   /** While OpenBao 2.7 loads a snapshot, it needs 3.2 times the snapshot's size. */
   private static final double DISK_SPACE_FACTOR = 3.5;
+
+  private static final int MAX_ENTRY_BYTES = 256 << 20;
 
   private static final double MB = 1_000_000;
 
@@ -115,6 +118,8 @@ public final class TemporaryServer implements AutoCloseable {
     String nodes = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
         Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
+    // Vault has one entry for all mounts, and the snapshot's cluster can have had another limit.
+    raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
     JsonObject listener =
         Json.of("address", clients, "cluster_address", nodes, "tls_disable", true);
     // By default, servers stop reading a snapshot after 30 s.
@@ -154,11 +159,17 @@ public final class TemporaryServer implements AutoCloseable {
     try (OpenSnapshot own = openOwn(cluster)) {
       RewrittenRestore rewritten =
           RewrittenRestore.prepare(
-              snapshot, own, SnapshotRewriter.Purpose.ISOLATED, _ -> Set.of(""));
+              snapshot,
+              ServerVersion.of(snapshot),
+              own,
+              SnapshotRewriter.Purpose.ISOLATED,
+              _ -> Set.of(""));
+      TargetCluster target = TargetCluster.read(cluster);
+      // A new server with these settings can only pass or fail. It has nothing to warn of.
+      TargetCheck.runAll(cluster, target, rewritten.incoming());
       requireSpace(rewritten.sizeBytes());
       try {
-        rewritten.run(
-            new Restore(cluster, TargetCluster.read(cluster), _ -> {}, Polling.REAL_TIME));
+        rewritten.run(new Restore(cluster, target, _ -> {}, Polling.REAL_TIME));
         DataApi api = cluster.data("");
         // Nobody needs the right rates here.
         for (String limit : PauseState.afterRestore(api).stuckLimits()) {

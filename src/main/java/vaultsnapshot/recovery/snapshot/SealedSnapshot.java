@@ -33,6 +33,10 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class SealedSnapshot {
   static final String SEAL_CONFIG = "core/seal-config";
   public static final String ROOT_KEY = SealEntries.ROOT_KEY;
+
+  /** OpenBao's list of the nodes that must never vote. It isn't encrypted. */
+  public static final String NON_VOTERS = "autopilot/non-voters";
+
   public static final String OTHER_CLUSTER =
       "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot, or bring back all of this one with 'restore'.";
 
@@ -41,7 +45,7 @@ public final class SealedSnapshot {
    * core/login/} is left out, because it can be long.
    */
   private static final Pattern CORE_ENTRIES =
-      Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt");
+      Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt|" + NON_VOTERS);
 
   /** These folders can have millions of entries, but none of those above. */
   private static final Pattern LARGE_FOLDERS =

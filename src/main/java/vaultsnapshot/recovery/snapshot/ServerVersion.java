@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.errors.ExplainedException;
 
 /**
  * The product and version of a server.
@@ -54,23 +53,12 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys);
   }
 
-  /**
-   * Checks that this server can read the snapshot.
-   *
-   * @throws IOException if it can't
-   */
-  public void requireReadable(OpenSnapshot snapshot) throws IOException {
-    ServerVersion other = of(snapshot);
-    if (other.isEnterprise()) {
-      throw new ExplainedException(
-          "The snapshot comes from %s. Snapshots of Vault Enterprise can't be moved to other clusters."
-              .formatted(other));
+  /** Returns the same product in the version that a server reports, unless it hides that. */
+  public ServerVersion reporting(String version) {
+    if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
+      return this;
     }
-    if (isOlderThan(other)) {
-      throw new ExplainedException(
-          "The snapshot comes from %s, and the cluster runs %s. Upgrade the cluster first."
-              .formatted(other, this));
-    }
+    return new ServerVersion(openBao, Optional.of(Version.parse(version)));
   }
 
   /** Returns whether this is an older version of the same product, which can't read its data. */
@@ -78,7 +66,12 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
     return other.openBao == openBao
         && other.number.isPresent()
         && number.isPresent()
-        && other.number.get().compareTo(number.get()) > 0;
+        && release(other.number.get()).compareTo(release(number.get())) > 0;
+  }
+
+  /** Java would count 1.19.0+ent as older than 1.19.0. */
+  private static Version release(Version version) {
+    return Version.parse(version.toString().replaceFirst("[-+].*", ""));
   }
 
   /** Returns whether it is Vault Enterprise. */

@@ -23,6 +23,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private final Set<String> engineIds = new HashSet<>();
   private final Set<String> coreKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
+  private Set<String> nonVoters = Set.of();
 
   @Override
   public void accept(String key, byte[] value) {
@@ -33,6 +34,8 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       sealEntries.put(key, value);
     } else if (key.startsWith("core/")) {
       coreKeys.add(key);
+    } else if (key.equals(SealedSnapshot.NON_VOTERS)) {
+      nonVoters = Json.object(new String(value, StandardCharsets.UTF_8)).orElse(Json.of()).keySet();
     }
   }
 
@@ -42,6 +45,9 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {
+      if (reader.find(SealedSnapshot.NON_VOTERS)) {
+        origin.accept(reader.key(), reader.value());
+      }
       while (reader.next("core/")) {
         origin.accept(reader.key(), reader.value());
       }
@@ -61,6 +67,11 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
 
   public boolean isOpenBao() {
     return ServerVersion.isOpenBao(coreKeys);
+  }
+
+  /** Returns the IDs of OpenBao's nodes that must never vote. */
+  public Set<String> nonVoters() {
+    return nonVoters;
   }
 
   /** Returns the UUIDs of the secrets engines that contain data. */

@@ -36,12 +36,14 @@ final class Comparisons {
               simulated.hostNames(),
               new ClusterContents(Map.of("policies", List.of("app")), true, Set.of()),
               origin(sealOf).seal(),
-              origin.isOpenBao(),
+              origin.newestVersion(),
+              Set.of(),
               simulated.plugins());
       String id = source == ClusterComparison.Source.OTHER_CLUSTER ? "other" : "id";
       String node = source == ClusterComparison.Source.TARGET ? "own:8201" : "other:8201";
       SnapshotMeta meta = new SnapshotMeta(1, "", 1, 1, 1, Set.of(node));
-      return new ClusterComparison(target, Optional.of(id), meta, origin, newCluster);
+      return new ClusterComparison(
+          target, Optional.of(id), Optional.empty(), meta, origin, newCluster);
     }
   }
 

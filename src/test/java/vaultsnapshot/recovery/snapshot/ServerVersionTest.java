@@ -1,11 +1,7 @@
 package vaultsnapshot.recovery.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ServerVersionTest {
@@ -16,13 +12,17 @@ final class ServerVersionTest {
   }
 
   @Test
-  void newerServerOfTheSameProductIsRefused() throws Exception {
-    ServerVersion old = new ServerVersion(true, Optional.of(Version.parse("2.6.10")));
-    assertThatThrownBy(() -> old.requireReadable(OpenableSnapshots.openBao()))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining("from OpenBao 2.7.2, and the cluster runs OpenBao 2.6.10");
-    new ServerVersion(true, Optional.of(Version.parse("2.7.10")))
-        .requireReadable(OpenableSnapshots.openBao());
-    old.requireReadable(OpenableSnapshots.vault());
+  void onlyReleasesOfTheSameProductAreCompared() throws Exception {
+    ServerVersion openBao = ServerVersion.of(OpenableSnapshots.openBao());
+    assertThat(openBao.reporting("2.6.10").isOlderThan(openBao)).isTrue();
+    assertThat(openBao.reporting("2.7.10").isOlderThan(openBao)).isFalse();
+    assertThat(openBao.reporting("2.7.2+hsm").isOlderThan(openBao)).isFalse();
+    assertThat(ServerVersion.of(OpenableSnapshots.vault()).isOlderThan(openBao)).isFalse();
+  }
+
+  @Test
+  void hiddenVersionChangesNothing() throws Exception {
+    ServerVersion stored = ServerVersion.of(OpenableSnapshots.openBao());
+    assertThat(stored.reporting("")).isEqualTo(stored);
   }
 }

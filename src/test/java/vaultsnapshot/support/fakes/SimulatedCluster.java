@@ -42,6 +42,7 @@ import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
@@ -111,7 +112,7 @@ public final class SimulatedCluster implements AutoCloseable {
   public VaultSession session() {
     return new VaultSession(
         client,
-        new ActiveNode(address(0), "id", "2.0.1", 0, "shamir", 1, 1),
+        new ActiveNode(address(0), "id", "2.7.2", 0, "shamir", 1, 1),
         VaultToken.given(new Secret("token")));
   }
 
@@ -126,7 +127,8 @@ public final class SimulatedCluster implements AutoCloseable {
         List.of("127.0.0.1"),
         new ClusterContents(Map.of(), true, Set.of()),
         new Seal("shamir", "", ByteBuffer.allocate(0)),
-        true,
+        new ServerVersion(true, Optional.empty()),
+        Set.of(),
         new PluginCatalog(session()));
   }
 

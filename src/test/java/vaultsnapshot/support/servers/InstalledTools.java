@@ -31,6 +31,14 @@ public final class InstalledTools {
     return installed("vault", "bin/vault");
   }
 
+  /** Returns Vault 1.19.0, and skips the test without it. */
+  public static Path oldVault() {
+    assumeTrue(
+        Files.isExecutable(pathOf("old-vault", "bin/vault")),
+        "Needs Vault 1.19.0. Install it with: tools/install old-vault");
+    return pathOf("old-vault", "bin/vault");
+  }
+
   /** Returns the folder with the programs of PostgreSQL. */
   static Path postgresql() {
     return installed("postgresql", "bin/postgres").getParent();

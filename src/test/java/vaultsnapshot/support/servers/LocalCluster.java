@@ -65,7 +65,12 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts one node of OpenBao with a static key. Unlike Vault, it needs no recovery keys. */
   public static LocalCluster startWithoutRecoveryKeys(String key) {
-    return start(Product.OPENBAO, 1, _ -> {}, false, key);
+    return start(Product.OPENBAO.program(), 1, _ -> {}, false, key);
+  }
+
+  /** Starts one node of Vault 1.19.0, with changes to its configuration. */
+  public static LocalCluster startOldVault(Consumer<JsonObject> changes, String... keys) {
+    return start(InstalledTools.oldVault(), 1, changes, true, keys);
   }
 
   /** Starts a cluster whose nodes all report this address as their own ({@code api_addr}). */
@@ -85,16 +90,11 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts a cluster of this product, with changes to the configuration of each node. */
   public static LocalCluster start(
       Product product, int count, Consumer<JsonObject> changes, String... keys) {
-    return start(product, count, changes, true, keys);
+    return start(product.program(), count, changes, true, keys);
   }
 
   private static LocalCluster start(
-      Product product,
-      int count,
-      Consumer<JsonObject> changes,
-      boolean withShares,
-      String... keys) {
-    Path program = product.program();
+      Path program, int count, Consumer<JsonObject> changes, boolean withShares, String... keys) {
     WorkFolder folder = WorkFolder.temporary("cluster");
     LocalCa ca = new LocalCa();
     List<LocalNode> nodes = new ArrayList<>();

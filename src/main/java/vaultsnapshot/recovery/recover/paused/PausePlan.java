@@ -7,9 +7,14 @@ import vaultsnapshot.recovery.cluster.RunningRequests;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.Incoming;
+import vaultsnapshot.recovery.restore.TargetCheck;
+import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
 import vaultsnapshot.recovery.snapshot.edit.LostMount;
+import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 
 /**
@@ -40,10 +45,15 @@ public record PausePlan(
             older,
             mounts,
             items.stream().flatMap(item -> item.records().stream()).toList());
-    // Fails before the pause if the token for a transit seal can decrypt, but not encrypt.
-    cluster.snapshot().seal(new byte[1]);
-    RestoredMount.requirePlugins(
-        cluster.target().plugins(), mounts.stream().map(LostMount::mount).toList());
+    List<Mount> added = mounts.stream().map(LostMount::mount).toList();
+    TargetCheck.runAll(
+        cluster.session(),
+        cluster.target(),
+        new Incoming.MadeForTarget(
+            ServerVersion.of(older),
+            MountTableSize.with(cluster.snapshot(), added),
+            cluster.snapshot()));
+    RestoredMount.requirePlugins(cluster.target().plugins(), added);
     return new PausePlan(
         cluster,
         mounts,

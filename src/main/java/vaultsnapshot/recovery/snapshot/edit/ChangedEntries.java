@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,9 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   private final TreeMap<byte[], RewrittenArchive.Entries> added =
       new TreeMap<>(Arrays::compareUnsigned);
 
+  /** The sizes of the single new entries, as they are stored. */
+  private final Map<String, Integer> addedBytes = new HashMap<>();
+
   ChangedEntries(OpenSnapshot snapshot) {
     this.snapshot = snapshot;
   }
@@ -34,7 +38,15 @@ final class ChangedEntries implements RewrittenArchive.Entries {
   /** Replaces an entry with a value as it is stored. An empty value removes it. */
   void replace(String key, Optional<byte[]> value) {
     remove(key);
-    value.ifPresent(stored -> replace(key, out -> RewrittenArchive.writeEntry(out, key, stored)));
+    if (value.isPresent()) {
+      replace(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
+      addedBytes.put(key, value.get().length);
+    }
+  }
+
+  /** Returns the size of the new entry with this key, if there is one. */
+  Optional<Integer> addedBytes(String key) {
+    return Optional.ofNullable(addedBytes.get(key));
   }
 
   /** Replaces a folder with entries that can be too many for memory. */

@@ -1,33 +1,49 @@
 package vaultsnapshot.recovery.snapshot.edit;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
  * Rewrites a snapshot, so that another cluster takes it with an ordinary restore.
  *
  * <p>The target keeps what belongs to its nodes and operators: seal, unseal keys, root tokens,
- * plugins and autopilot settings. {@link DataFilter} decides which data it gets.
+ * plugins, non-voters and autopilot settings. {@link DataFilter} decides which data it gets.
  */
 public final class SnapshotRewriter {
   static final String PLUGIN_CATALOG = "core/plugin-catalog/";
 
-  /** The target's entries that its keyring doesn't encrypt. */
+  /** These describe a cluster's seal and keys, so the target keeps its own. */
   private static final List<String> SEAL =
-      List.of("core/seal-config", "core/recovery-config", "core/recovery-key");
+      List.of(
+          "core/seal-config",
+          "core/recovery-config",
+          "core/recovery-key",
+          "core/shamir-kek",
+          "core/unseal-keys-backup",
+          "core/recovery-keys-backup");
 
-  /** The target's entries that must be encrypted with the snapshot's keyring. */
-  private static final List<String> NODE_SETTINGS =
-      List.of("core/shamir-kek", "core/raft/tls", "core/raft/autopilot/configuration");
+  /** These describe a cluster's nodes, so the target keeps its own. */
+  private static final List<String> NODES =
+      List.of(
+          "core/raft/tls",
+          "core/raft/autopilot/configuration",
+          "core/raft/autopilot/state",
+          SealedSnapshot.NON_VOTERS);
 
-  /** These describe the old cluster's nodes and seal. The target writes its own. */
+  /** A copy keeps its own ID and name. */
+  private static final List<String> IDENTITY =
+      List.of(OpenSnapshot.CLUSTER, "core/cluster/local/name");
+
+  /** The target writes these again when a node becomes active. */
   private static final List<String> OBSOLETE =
-      List.of("core/lock", "core/leader/", "core/seal-gen-info", "core/raft/autopilot/state");
+      List.of("core/lock", "core/leader/", "core/seal-gen-info");
 
   private final OpenSnapshot snapshot;
   private final OpenSnapshot target;
@@ -49,25 +65,26 @@ public final class SnapshotRewriter {
    *
    * @param target a fresh snapshot of the target
    * @param plugins the target's
-   * @throws IOException if the target's version can't read the snapshot
+   * @throws IOException if the snapshot can't be rewritten for the target
    */
   public SnapshotRewriter(
       OpenSnapshot snapshot, OpenSnapshot target, Purpose purpose, Plugin.Catalog plugins)
       throws IOException {
-    ServerVersion.of(target).requireReadable(snapshot);
+    ServerVersion version = ServerVersion.of(snapshot);
+    if (version.isEnterprise()) {
+      throw new ExplainedException(
+          "The snapshot comes from %s. Snapshots of Vault Enterprise can't be moved to other clusters."
+              .formatted(version));
+    }
     this.snapshot = snapshot;
     this.target = target;
     this.changes = new ChangedEntries(snapshot);
     keepSeal();
     OBSOLETE.forEach(changes::remove);
-    for (String key : NODE_SETTINGS) {
-      takeFromTarget(key);
-    }
-    for (String key : target.keys(PLUGIN_CATALOG)) {
-      takeFromTarget(key);
-    }
+    takeFromTarget(NODES);
+    takeFromTarget(target.keys(PLUGIN_CATALOG));
     if (purpose != Purpose.MOVE) {
-      takeFromTarget(OpenSnapshot.CLUSTER);
+      takeFromTarget(IDENTITY);
     }
     RootTokens.copy(target, snapshot, changes);
     AuditDevices.filter(snapshot, target, purpose, changes, report);
@@ -80,13 +97,25 @@ public final class SnapshotRewriter {
       throw new ExplainedException(
           "This cluster still has its unseal keys from before Vault 1.3. Run 'vault operator rekey', and try again.");
     }
-    SEAL.forEach(key -> changes.replace(key, Optional.ofNullable(target.entries().get(key))));
+    takeFromTarget(SEAL);
     changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));
   }
 
-  private void takeFromTarget(String key) throws IOException {
-    changes.remove(key);
-    target.content(key).ifPresent(content -> changes.put(key, content));
+  /** What the target's keyring has encrypted needs the snapshot's keyring from now on. */
+  private void takeFromTarget(Collection<String> keys) throws IOException {
+    for (String key : keys) {
+      byte[] stored = target.entries().get(key);
+      if (stored != null && Keyring.isEncrypted(stored)) {
+        changes.put(key, target.keyring().decrypt(key, stored));
+      } else {
+        changes.replace(key, Optional.ofNullable(stored));
+      }
+    }
+  }
+
+  /** Returns the size of the list of mounts that the target gets. */
+  public MountTableSize mountTableSize() {
+    return MountTableSize.after(snapshot, changes);
   }
 
   public RewriteReport report() {

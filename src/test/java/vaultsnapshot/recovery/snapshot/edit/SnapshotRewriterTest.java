@@ -1,24 +1,31 @@
 package vaultsnapshot.recovery.snapshot.edit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.recovery.snapshot.ChangedSnapshotTest;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
@@ -131,6 +138,60 @@ final class SnapshotRewriterTest {
     assertThat(rewrite(without, with).entries())
         .as("the target's plugins")
         .containsKey(registration);
+  }
+
+  /** A transit seal is asked again for the checksums, and its token can expire during the plan. */
+  @Test
+  void readerGetsTheFailureOfTheSeal() throws Exception {
+    OpenSnapshot own = OpenableSnapshots.openBao();
+    SealKeyUnwrapper expired =
+        new SealKeyUnwrapper() {
+          @Override
+          public byte[] unwrap(String keyId, byte[] wrappedKey) {
+            return new byte[0];
+          }
+
+          @Override
+          public SealedMessage encrypt(SealedMessage like, byte[] content, byte[] key)
+              throws IOException {
+            throw new UnavailableKeyException("The token has expired.");
+          }
+        };
+    OpenSnapshot target =
+        new OpenSnapshot(
+            own.archive(),
+            own.entries(),
+            own.keyring(),
+            own.rootKeys(),
+            own.rootKeyMessage(),
+            own.sealKey(),
+            List.of(),
+            expired,
+            own.seals(),
+            true);
+
+    try (InputStream archive = new RewrittenArchive(own, target, new ChangedEntries(own)).open()) {
+      assertThatThrownBy(archive::readAllBytes).hasMessage("The token has expired.");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "autopilot/non-voters",
+        "core/raft/autopilot/state",
+        "core/unseal-keys-backup",
+        "core/recovery-keys-backup"
+      })
+  void targetKeepsWhatDescribesItsNodesAndKeys(String key) throws Exception {
+    OpenSnapshot without = OpenableSnapshots.openBao();
+    byte[] value = "{\"node3\":true}".getBytes(StandardCharsets.UTF_8);
+    OpenSnapshot with =
+        OpenableSnapshots.sealed(ChangedSnapshotTest.change(all -> all.put(key, value), true))
+            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+
+    assertThat(rewrite(without, with).entries()).containsEntry(key, value);
+    assertThat(rewrite(with, without).entries()).doesNotContainKey(key);
   }
 
   private static List<String> mounts(OpenSnapshot snapshot) throws IOException {

@@ -1,0 +1,65 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.core.vault.http.VaultException;
+
+/**
+ * Whether a cluster can read its policies. It parses one only when it needs it, and then refuses
+ * all requests of its tokens. Newer versions are stricter than older ones.
+ *
+ * @param broken Vault's error for each that it can't read, by its path with its namespace
+ * @param complete whether the token may read all policies
+ */
+public record PolicyCheck(Map<String, String> broken, boolean complete) {
+  public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), false);
+
+  private static final String FOLDER = "sys/policies/acl/";
+
+  /** Reads each policy in each namespace. */
+  public static PolicyCheck ofAll(VaultSession session, boolean openBao)
+      throws IOException, InterruptedException {
+    // So many requests at once can exceed a rate limit quota that the snapshot has brought.
+    VaultSession cluster = session.with(RateLimitWait.upTo(MountCheck.ANSWER_LIMIT));
+    DataApi api = cluster.data("").within(MountCheck.ANSWER_LIMIT);
+    List<String> namespaces;
+    try {
+      namespaces = MountCheck.namespaces(cluster, openBao);
+    } catch (VaultException refused) {
+      return NOT_POSSIBLE;
+    }
+    Map<String, String> broken = new ConcurrentSkipListMap<>();
+    AtomicBoolean complete = new AtomicBoolean(true);
+    ParallelCalls.run(calls -> {
+      for (String namespace : namespaces) {
+        try {
+          for (String name : api.list(namespace + FOLDER)) {
+            calls.add(() -> read(api, namespace + FOLDER + name, broken, complete));
+          }
+        } catch (VaultException refused) {
+          complete.set(false);
+        }
+      }
+    });
+    return new PolicyCheck(broken, complete.get());
+  }
+
+  private static void read(
+      DataApi api, String path, Map<String, String> broken, AtomicBoolean complete)
+      throws InterruptedException {
+    try {
+      if (!api.tryToRead(path)) {
+        complete.set(false);
+      }
+    } catch (VaultException failure) {
+      broken.put(path, failure.getMessage());
+    }
+  }
+}

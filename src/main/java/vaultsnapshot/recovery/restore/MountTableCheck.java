@@ -1,0 +1,68 @@
+package vaultsnapshot.recovery.restore;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
+
+/**
+ * Checks that Vault can store the list of mounts. It accepts a snapshot with a larger one, but if
+ * it must write the list again at its start, no node becomes active.
+ */
+final class MountTableCheck {
+  private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
+
+  /** Vault adds its own mounts and fields to the list, and compresses it in its own way. */
+  private static final double SAFE_SHARE = 0.9;
+
+  private MountTableCheck() {}
+
+  static Optional<TargetWarning> run(VaultSession cluster, TargetCluster target, Incoming incoming)
+      throws IOException, InterruptedException {
+    if (target.openBao()) {
+      // OpenBao has an entry for each mount.
+      return Optional.empty();
+    }
+    MountTableSize table =
+        switch (incoming) {
+          case Incoming.Unchanged plain -> plain.mountTable().run();
+          case Incoming.MadeForTarget made -> made.mountTable();
+        };
+    Optional<Long> limit = readLimit(cluster);
+    if (table.bytes() <= SAFE_SHARE * limit.orElse(DEFAULT_LIMIT_BYTES)) {
+      return Optional.empty();
+    }
+    if (table.isNew() && limit.isPresent() && table.bytes() > limit.get()) {
+      throw new ExplainedException(
+          "The list of engines or login methods would have %,d bytes, but this Vault stores at most %,d in one entry. The cluster was not changed. Set max_entry_size = %d in the storage block of each node, and restart the nodes."
+              .formatted(table.bytes(), limit.get(), 2L * table.bytes()));
+    }
+    return Optional.of(new TargetWarning.LargeMountTable(table.bytes(), limit));
+  }
+
+  /** Returns nothing if the token may not read the configuration, or Vault doesn't show this. */
+  private static Optional<Long> readLimit(VaultSession cluster) throws InterruptedException {
+    JsonObject configuration;
+    try {
+      configuration = cluster.data("").read("sys/config/state/sanitized").orElse(Json.of());
+    } catch (VaultException refused) {
+      return Optional.empty();
+    }
+    JsonObject raft = Json.objectOrEmpty(Json.objectOrEmpty(configuration, "storage"), "raft");
+    if (!(raft.get("max_entry_size") instanceof JsonPrimitive size)) {
+      return Optional.empty();
+    }
+    if (size.getAsString().isEmpty()) {
+      return Optional.of(DEFAULT_LIMIT_BYTES);
+    }
+    return size.getAsString().matches("\\d{1,18}")
+        ? Optional.of(size.getAsLong())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,133 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+
+/**
+ * The checks of a server before its data is replaced. Each way to restore runs all of them while it
+ * makes its plan, so a dry run does too. A check changes nothing. It fails, warns or passes.
+ */
+public enum TargetCheck {
+  PERMISSION,
+  VERSION,
+  MOUNT_TABLE,
+  NON_VOTERS,
+  SEAL,
+  KEY_VERSION;
+
+  /**
+   * Runs all checks, and returns what the plan must show.
+   *
+   * @param cluster its deadline must be enough to download a snapshot
+   * @throws ExplainedException if the restore must not begin
+   */
+  public static List<TargetWarning> runAll(
+      VaultSession cluster, TargetCluster target, Incoming incoming)
+      throws IOException, InterruptedException {
+    List<TargetWarning> warnings = new ArrayList<>();
+    for (TargetCheck check : values()) {
+      switch (check) {
+        case PERMISSION -> requirePermission(cluster, incoming);
+        case VERSION -> checkVersion(target, incoming).ifPresent(warnings::add);
+        case MOUNT_TABLE -> MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
+        case NON_VOTERS -> checkNonVoters(target, incoming).ifPresent(warnings::add);
+        case SEAL -> requireWorkingSeal(cluster, target, incoming);
+        case KEY_VERSION -> checkKeyVersion(target, incoming).ifPresent(warnings::add);
+      }
+    }
+    return warnings;
+  }
+
+  /** Skips the check if the token may not read its capabilities. */
+  private static void requirePermission(VaultSession cluster, Incoming incoming)
+      throws IOException, InterruptedException {
+    boolean force = incoming instanceof Incoming.Unchanged plain && plain.comparison().newCluster();
+    String path = "sys/storage/raft/snapshot" + (force ? "-force" : "");
+    if (!Task.unlessRefused(() -> cluster.may("update", path)).orElse(true)) {
+      throw new ExplainedException(
+          "Your token may not restore. The cluster was not changed. Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }"
+              .formatted(path));
+    }
+  }
+
+  private static Optional<TargetWarning> checkVersion(TargetCluster target, Incoming incoming)
+      throws ExplainedException {
+    ServerVersion snapshot = incoming.version();
+    if (!target.version().isOlderThan(snapshot)) {
+      return Optional.empty();
+    }
+    // Scripts rely on plain restores into older servers. And after a rollback, all snapshots of a
+    // cluster name the newer version, also those that the older one took.
+    if (incoming instanceof Incoming.Unchanged || !target.newestVersion().isOlderThan(snapshot)) {
+      return Optional.of(new TargetWarning.NewerSnapshot(snapshot, target.version()));
+    }
+    throw new ExplainedException(
+        "The snapshot comes from %s, and the cluster runs %s. Upgrade the cluster first."
+            .formatted(snapshot, target.version()));
+  }
+
+  /** OpenBao keeps its list of non-voters among the data, and lets all other nodes vote. */
+  private static Optional<TargetWarning> checkNonVoters(TargetCluster target, Incoming incoming) {
+    if (!(incoming instanceof Incoming.Unchanged plain)) {
+      return Optional.empty();
+    }
+    Set<String> afterwards = plain.comparison().origin().nonVoters();
+    List<String> changed =
+        target.standbys().keySet().stream()
+            .filter(node -> target.nonVoters().contains(node) != afterwards.contains(node))
+            .toList();
+    return changed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new TargetWarning.OtherNonVoters(changed));
+  }
+
+  /** A cluster goes on working while its seal is down, but it can't check or open a snapshot. */
+  private static void requireWorkingSeal(
+      VaultSession cluster, TargetCluster target, Incoming incoming)
+      throws IOException, InterruptedException {
+    if (incoming instanceof Incoming.MadeForTarget made) {
+      // The server's access has worked for the fresh snapshot. The user's may only decrypt.
+      made.fresh().seal(new byte[1]);
+    } else if (!target.seal().hasEnteredKeys()) {
+      // No request tries the seal at once, but each snapshot needs it at its end.
+      cluster.downloadTo(OutputStream.nullOutputStream(), _ -> {});
+    }
+  }
+
+  /**
+   * A node checks only the archive's checksums with its seal. The root key in the archive can have
+   * an older version of the seal's key, which the node first needs when it starts again.
+   */
+  private static Optional<TargetWarning> checkKeyVersion(TargetCluster target, Incoming incoming)
+      throws ExplainedException {
+    if (!(incoming instanceof Incoming.Unchanged plain)) {
+      return Optional.empty();
+    }
+    Seal old = plain.comparison().origin().seal();
+    if (!target.seal().hasOtherVersionThan(old)) {
+      return Optional.empty();
+    }
+    Optional<String> refusal = plain.services().whyNotOpened(old);
+    if (refusal.isEmpty()) {
+      return Optional.empty();
+    }
+    // A refusal counts only if the user's credentials work for the present version.
+    // A new cluster can get another key afterwards.
+    if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
+      throw new ExplainedException(
+          "The seal doesn't decrypt the snapshot's root key, so the cluster would stay sealed after a restart. The cluster was not changed. "
+              + refusal.get());
+    }
+    return Optional.of(new TargetWarning.OldKeyVersion(old.keyId(), refusal.get()));
+  }
+}

@@ -1,0 +1,57 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.MountTables;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * The size of the largest list of engines or login methods. Vault stores each list as one entry.
+ *
+ * @param isNew whether this program has made the list. Then no Vault has ever stored it
+ */
+public record MountTableSize(int bytes, boolean isNew) {
+  /** Reads the beginning of an archive, and closes it. */
+  public static MountTableSize read(InputStream archive) throws IOException {
+    int largest = 0;
+    try (EntryReader reader = new EntryReader(archive)) {
+      while (reader.next("core/")) {
+        if (MountTables.TABLES.contains(reader.key())) {
+          largest = Math.max(largest, reader.value().length);
+        }
+      }
+    }
+    return new MountTableSize(largest, false);
+  }
+
+  /** Returns the size if the root namespace gets these mounts, instead of any at their paths. */
+  public static MountTableSize with(OpenSnapshot cluster, List<Mount> added) throws IOException {
+    MountTables tables = new MountTables(cluster, "");
+    Set<String> paths = added.stream().map(Mount::path).collect(Collectors.toSet());
+    List<Mount> all = new ArrayList<>(tables.mounts());
+    all.removeIf(mount -> paths.contains(mount.path()));
+    all.addAll(added);
+    ChangedEntries changes = new ChangedEntries(cluster);
+    new MountTableWriter(tables, changes).write(all, tables.haveVaultsForm());
+    return after(cluster, changes);
+  }
+
+  static MountTableSize after(OpenSnapshot snapshot, ChangedEntries changes) {
+    MountTableSize largest = new MountTableSize(0, false);
+    for (String table : MountTables.TABLES) {
+      Optional<Integer> written = changes.addedBytes(table);
+      int bytes = written.orElse(snapshot.entries().getOrDefault(table, new byte[0]).length);
+      if (bytes > largest.bytes()) {
+        largest = new MountTableSize(bytes, written.isPresent());
+      }
+    }
+    return largest;
+  }
+}

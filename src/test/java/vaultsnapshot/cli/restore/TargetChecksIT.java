@@ -1,0 +1,425 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.restore.TargetCheck;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Each check of the target, on each way to restore. The two Vaults have the same transit seal, so a
+ * restore between them is plain, unless the user may use the seal's key too.
+ */
+@Tag("vault")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class TargetChecksIT {
+  private static final String TRANSIT = "VAULT_TRANSIT_SEAL_";
+
+  /** Vault 1.19.0 accepts this policy, and later versions don't. */
+  private static final String TWICE =
+      "path \"kv/*\" {\n capabilities = [\"read\"]\n capabilities = [\"list\"]\n}";
+
+  @TempDir private static Path folder;
+
+  /** It has the transit key, two nodes, and more mounts than Vault can store by default. */
+  private static LocalCluster openBao;
+
+  private static LocalCluster oldVault;
+
+  /** It has such mounts too, and a higher limit for them. */
+  private static LocalCluster newVault;
+
+  private static String ofOpenBao;
+  private static String ofOldVault;
+  private static String ofNewVault;
+
+  private enum Way {
+    PLAIN,
+    REWRITTEN,
+    PAUSE,
+    OPEN
+  }
+
+  @BeforeAll
+  static void start() {
+    InstalledTools.oldVault();
+    openBao = LocalCluster.start(Product.OPENBAO, 2);
+    openBao.admin().post("sys/mounts/transit", Json.of("type", "transit"));
+    openBao.admin().post("transit/keys/seal");
+    newVault =
+        LocalCluster.start(
+            Product.VAULT,
+            1,
+            node -> {
+              useTransitSeal(node);
+              node.getAsJsonObject("storage")
+                  .getAsJsonObject("raft")
+                  .addProperty("max_entry_size", "4000000");
+            },
+            "seal");
+    openBao.admin().post("transit/keys/seal/rotate");
+    oldVault = LocalCluster.startOldVault(TargetChecksIT::useTransitSeal, "seal");
+    for (String engine : List.of("one", "two", "three")) {
+      addLargeMount(openBao, engine);
+      addLargeMount(newVault, engine);
+    }
+    addLargeMount(oldVault, "one");
+    addLargeMount(oldVault, "two");
+    oldVault.admin().post("sys/auth/userpass", Json.of("type", "userpass"));
+    new BaoSetup(oldVault.admin()).policy("twice", TWICE);
+    ofOpenBao = snapshot(openBao, "openbao");
+    ofOldVault = snapshot(oldVault, "old");
+    ofNewVault = snapshot(newVault, "new");
+    oldVault.admin().delete("sys/auth/userpass");
+    oldVault.admin().delete("sys/mounts/two");
+    addLargeMount(oldVault, "three");
+  }
+
+  @AfterAll
+  static void stop() {
+    Stream.of(oldVault, newVault, openBao).filter(Objects::nonNull).forEach(LocalCluster::close);
+  }
+
+  /** The compiler demands a test for each new check, and each test one for each way. */
+  @TestFactory
+  @Order(1)
+  Stream<DynamicTest> eachCheckAppliesToEachWayOrSaysWhyNot() {
+    List<DynamicTest> tests = new ArrayList<>();
+    for (TargetCheck check : TargetCheck.values()) {
+      for (Way way : Way.values()) {
+        Case each =
+            switch (check) {
+              case PERMISSION -> permission(way);
+              case VERSION -> version(way);
+              case MOUNT_TABLE -> mountTable(way);
+              case NON_VOTERS -> nonVoters(way);
+              case SEAL -> seal(way);
+              case KEY_VERSION -> keyVersion(way);
+            };
+        if (each instanceof Applies(Executable test)) {
+          tests.add(DynamicTest.dynamicTest(check + ", " + way, test));
+        }
+      }
+    }
+    return tests.stream();
+  }
+
+  private sealed interface Case {}
+
+  private record Applies(Executable test) implements Case {}
+
+  /** Its test changes a cluster that the other cases need. */
+  private record TestedLater(String where) implements Case {}
+
+  private record CannotFail(String reason) implements Case {}
+
+  private static Case permission(Way way) {
+    return switch (way) {
+      case PLAIN, REWRITTEN, PAUSE ->
+          new Applies(() -> {
+            Map<String, String> limited = Map.of("VAULT_TOKEN", tokenThatCantRestore());
+            assertRefused(dryRunOnOldVault(way, limited), "sys/storage/raft/snapshot");
+          });
+      case OPEN -> new CannotFail("The command has the root token of its own server.");
+    };
+  }
+
+  private static Case version(Way way) {
+    return switch (way) {
+      case PLAIN ->
+          new Applies(() ->
+              assertThat(succeed(plain(oldVault, ofNewVault)).out())
+                  .containsPattern("data of Vault 2.*runs the older Vault 1.19.0"));
+      case REWRITTEN ->
+          new Applies(() ->
+              assertRefused(
+                  rewritten(oldVault, ofNewVault), "runs Vault 1.19.0. Upgrade the cluster"));
+      case PAUSE ->
+          new TestedLater(
+              "It needs one cluster with both versions: newerDataIsNamedAfterARollback.");
+      case OPEN ->
+          new Applies(() ->
+              assertRefused(
+                  open(InstalledTools.oldVault(), newVault, ofNewVault), "Install Vault 2."));
+    };
+  }
+
+  private static Case mountTable(Way way) {
+    return switch (way) {
+      case PLAIN ->
+          new Applies(() ->
+              assertThat(succeed(plain(oldVault, ofNewVault)).out())
+                  .contains("at most 1,048,576 in one entry", "max_entry_size"));
+      case REWRITTEN ->
+          new Applies(() -> {
+            assertRefused(rewritten(oldVault, ofOpenBao), "Set max_entry_size");
+            assertThat(succeed(rewritten(newVault, ofOpenBao)).out())
+                .doesNotContain("max_entry_size");
+          });
+      case PAUSE ->
+          new Applies(
+              () -> assertRefused(pause(Map.of(), "two/", "--whole"), "Set max_entry_size"));
+      case OPEN -> new Applies(() -> succeed(open(Product.VAULT.program(), openBao, ofOpenBao)));
+    };
+  }
+
+  private static Case nonVoters(Way way) {
+    return switch (way) {
+      case PLAIN ->
+          new Applies(() -> {
+            assertThat(succeed(plain(openBao, ofOpenBao)).out()).doesNotContain("non-voters");
+            String standby = openBao.standbys().getFirst().id();
+            openBao.admin().post("sys/storage/raft/demote", Json.of("server_id", standby));
+            assertThat(succeed(plain(openBao, ofOpenBao)).out())
+                .contains("gain or lose their vote: " + standby);
+          });
+      case REWRITTEN -> new TestedLater("The target keeps its list: moveKeepsTheNonVoters.");
+      case PAUSE -> new CannotFail("The list comes from a fresh snapshot.");
+      case OPEN -> new CannotFail("The server has one node.");
+    };
+  }
+
+  private static Case seal(Way way) {
+    return switch (way) {
+      case PLAIN, REWRITTEN, PAUSE ->
+          new Applies(() -> {
+            succeed(dryRunOnOldVault(way, Map.of()));
+            // Only the cluster's own token stops working.
+            new BaoSetup(openBao.admin()).policy("seal", sealPolicy("deny"));
+            try {
+              assertRefused(dryRunOnOldVault(way, Map.of()), "can use its seal");
+            } finally {
+              new BaoSetup(openBao.admin()).policy("seal", sealPolicy("update"));
+            }
+          });
+      case OPEN -> new CannotFail("The server has an unseal key.");
+    };
+  }
+
+  private static Case keyVersion(Way way) {
+    return switch (way) {
+      case PLAIN ->
+          new Applies(() ->
+              assertThat(succeed(plain(oldVault, ofNewVault)).out())
+                  .contains("needs an old version of the seal's key (transit/v1)"));
+      case REWRITTEN, PAUSE, OPEN -> new CannotFail("The target's seal encrypts the root key.");
+    };
+  }
+
+  @Test
+  @Order(2)
+  void policyThatTheNewerVersionRefusesIsNoSuccess() {
+    Result moved = cli(newVault, transit()).run(move(ofOldVault));
+
+    assertThat(moved.exitCode()).as(moved.out() + moved.err()).isEqualTo(ExitCode.FAILED);
+    assertThat(moved.out())
+        .contains("clients can't use all of it", "Broken    sys/policies/acl/twice: ")
+        .doesNotContain("acl/default", "Not all policies");
+    // The advice works.
+    new BaoSetup(newVault.admin()).policy("twice", "path \"kv/*\" { capabilities = [\"read\"] }");
+    newVault.admin().get("sys/policies/acl/twice");
+  }
+
+  @Test
+  @Order(3)
+  void newerDataIsNamedAfterARollback() {
+    newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
+    String upgraded = snapshot(newVault, "upgraded");
+
+    // After the move, both clusters have the same keyring, as before and after an upgrade.
+    assertRefused(
+        cli(oldVault, transit()).run("recover", "auth/later/", "--snapshot", upgraded, "--dry-run"),
+        "The snapshot comes from Vault 2.");
+
+    Result restored = succeed(cli(oldVault, Map.of()).run(move(upgraded)));
+    assertThat(restored.out())
+        .containsSubsequence("runs the older Vault 1.19.0", "Restored.", "runs the older Vault");
+
+    // The data names the newer version from now on, but a backup knows which one took it.
+    LocalAws.shared().createBucket("rolled-back");
+    CommandRunner cli =
+        cli(oldVault, Map.of("SNAPSHOT_BUCKET", "rolled-back", "CLUSTER_NAME", "prod"));
+    succeed(cli.run("snapshot"));
+    assertThat(succeed(cli.run("restore", "newest", "--dry-run")).out())
+        .doesNotContain("the older");
+  }
+
+  @Test
+  @Order(4)
+  void moveKeepsTheNonVoters() throws IOException {
+    String standby = openBao.standbys().getFirst().id();
+    openBao
+        .admin()
+        .call("POST", "sys/storage/raft/demote", Optional.of(Json.of("server_id", standby)));
+    List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
+    keys.addAll(unsealKeys(openBao));
+
+    succeed(
+        cli(openBao, Map.of())
+            .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString())));
+
+    try (InputStream after = Files.newInputStream(Path.of(snapshot(openBao, "moved")))) {
+      assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(standby);
+    }
+  }
+
+  private static Result dryRunOnOldVault(Way way, Map<String, String> variables) {
+    if (way == Way.PAUSE) {
+      return pause(variables, "auth/userpass/");
+    }
+    Map<String, String> all = new HashMap<>(variables);
+    if (way == Way.PLAIN) {
+      return cli(oldVault, all).run("restore", ofOldVault, "--dry-run");
+    }
+    all.putAll(transit());
+    String other = OpenableSnapshots.file("snapshot.snap").toString();
+    return cli(oldVault, all)
+        .answer(OpenableSnapshots.shares(), "restore", other, "--move", "--dry-run");
+  }
+
+  private static Result plain(LocalCluster target, String snapshot) {
+    return cli(target, Map.of()).run("restore", snapshot, "--dry-run");
+  }
+
+  private static Result rewritten(LocalCluster target, String snapshot) {
+    return cli(target, transit())
+        .answer(unsealKeys(openBao), "restore", snapshot, "--move", "--dry-run");
+  }
+
+  private static Result pause(Map<String, String> variables, String... what) {
+    Map<String, String> all = new HashMap<>(transit());
+    all.putAll(variables);
+    List<String> arguments =
+        new ArrayList<>(List.of("recover", "--snapshot", ofOldVault, "--dry-run"));
+    arguments.addAll(List.of(what));
+    return cli(oldVault, all).run(arguments.toArray(String[]::new));
+  }
+
+  private static Result open(Path program, LocalCluster source, String snapshot) {
+    Map<String, String> variables = new HashMap<>(transit());
+    variables.put("PATH", program.getParent().toString());
+    return cli(source, variables)
+        .answer(unsealKeys(openBao), "open", snapshot, "--", "/bin/sh", "-c", "exit");
+  }
+
+  private static String[] move(String snapshot) {
+    return new String[] {"restore", snapshot, "--move", "--no-backup", "--confirm", "127.0.0.1"};
+  }
+
+  private static String tokenThatCantRestore() {
+    String policy =
+        """
+        path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }
+        path "sys/storage/raft/snapshot" { capabilities = ["read"] }
+        """;
+    return token(oldVault, "limited", policy);
+  }
+
+  private static String token(LocalCluster cluster, String name, String policy) {
+    new BaoSetup(cluster.admin()).policy(name, policy);
+    JsonObject request = Json.of("policies", List.of(name));
+    return cluster
+        .admin()
+        .post("auth/token/create", request)
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+
+  private static String sealPolicy(String capability) {
+    return "path \"transit/*\" { capabilities = [\"%s\"] }".formatted(capability);
+  }
+
+  private static void useTransitSeal(JsonObject node) {
+    JsonObject seal =
+        Json.of(
+            "address", openBao.leader().address().toString(),
+            "token", token(openBao, "seal", sealPolicy("update")),
+            "tls_ca_cert", caFile(openBao),
+            "mount_path", "transit",
+            "key_name", "seal");
+    node.add("seal", Json.of("transit", seal));
+  }
+
+  /** Compression leaves about 450 kB of its description. Real clusters need thousands of mounts. */
+  private static void addLargeMount(LocalCluster cluster, String path) {
+    byte[] noise = new byte[450_000];
+    new Random(path.hashCode()).nextBytes(noise);
+    String description = Base64.getEncoder().encodeToString(noise);
+    cluster.admin().post("sys/mounts/" + path, Json.of("type", "kv", "description", description));
+  }
+
+  private static Map<String, String> transit() {
+    return Map.of(
+        TRANSIT + "ADDR", openBao.leader().address().toString(),
+        TRANSIT + "TOKEN", openBao.keys().rootToken(),
+        TRANSIT + "CACERT", caFile(openBao),
+        TRANSIT + "KEY_NAME", "seal");
+  }
+
+  private static CommandRunner cli(LocalCluster cluster, Map<String, String> more) {
+    Map<String, String> all = new HashMap<>();
+    all.put("VAULT_ADDR", cluster.vaultAddress());
+    all.put("VAULT_CACERT", caFile(cluster));
+    all.put("VAULT_TOKEN", cluster.keys().rootToken());
+    all.putAll(more);
+    return new CommandRunner(all);
+  }
+
+  private static String caFile(LocalCluster cluster) {
+    return cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString();
+  }
+
+  private static String snapshot(LocalCluster cluster, String name) {
+    return cluster.admin().snapshot(folder.resolve(name + ".snap")).toString();
+  }
+
+  private static List<String> unsealKeys(LocalCluster cluster) {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  private static Result succeed(Result result) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
+    return result;
+  }
+
+  private static void assertRefused(Result result, String reason) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.FAILED);
+    assertThat(result.out() + result.err()).contains(reason);
+  }
+}
