@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import time
 
 from . import console, jdk, without_credentials
 
@@ -9,14 +10,25 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 TARGET = ROOT / "target"
 
 
-def run(main_class, *arguments, tools=("openbao", "localstack")):
+def run(main_class, *arguments, tools=("openbao", "localstack"), java_options=()):
     """Installs the tools, builds the project, and replaces this process with the program."""
     environment = jdk.environment(with_servers=True)
-    console.run_together(lambda: install(*tools), lambda: build("integration,cli", environment))
+    console.run_together(lambda: install(*tools), lambda: build_programs(environment))
     java = str(pathlib.Path(environment["JAVA_HOME"]) / "bin" / "java")
     os.chdir(ROOT)
     # The JVM gets all signals, so it can clean up.
-    os.execv(java, [java, *options(), main_class, *arguments])
+    os.execv(java, [java, *options(), *java_options, main_class, *arguments])
+
+
+def build_programs(environment):
+    """Builds only after a change, so that a program can start while tests use the packages."""
+    built = TARGET / "programs-built"
+    if is_outdated(built, *(ROOT / "src" / "test" / "java").rglob("*"), *(ROOT / "src" / "test" / "resources").rglob("*")):
+        started = time.time()
+        build("integration,cli", environment)
+        built.touch()
+        # A file can have changed during the build.
+        os.utime(built, (started, started))
 
 
 def options():

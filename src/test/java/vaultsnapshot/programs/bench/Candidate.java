@@ -7,7 +7,7 @@ import java.util.function.ToDoubleFunction;
 
 /** Something that is measured; {@code costs} gets one element per round. */
 record Candidate(String name, Run run, List<Cost> costs) {
-  static final int ROUNDS = 3;
+  static final int ROUNDS = Integer.getInteger("rounds", 3);
 
   /** Does the work once, and checks its result. */
   @FunctionalInterface

@@ -25,7 +25,6 @@ public final class DiffBench {
   private static final int SECRET_BYTES = 375_000;
 
   private static final int CHANGES = 20;
-  private static final int RUNS = 3;
 
   private DiffBench() {}
 
@@ -40,7 +39,7 @@ public final class DiffBench {
       String command = "cd '%s' && %s ".formatted(folder.resolve(""), CommandJvm.command());
       List<Cost> verify = new ArrayList<>();
       List<Cost> diff = new ArrayList<>();
-      for (int i = 0; i < RUNS; i++) {
+      for (int i = 0; i < Candidate.ROUNDS; i++) {
         verify.add(Cost.ofCommand(command + "verify to.snap > /dev/null", Map.of()));
         diff.add(Cost.ofCommand(command + "diff from.snap to.snap < keys > changes", Map.of()));
         if (Files.readAllLines(folder.resolve("changes")).size() != CHANGES + 1) {
@@ -82,8 +81,8 @@ public final class DiffBench {
 
   private static void print(
       String unit, List<Cost> verify, List<Cost> diff, ToDoubleFunction<Cost> figure) {
-    double one = verify.stream().mapToDouble(figure).sorted().toArray()[RUNS / 2];
-    double two = diff.stream().mapToDouble(figure).sorted().toArray()[RUNS / 2];
+    double one = verify.stream().mapToDouble(figure).sorted().toArray()[Candidate.ROUNDS / 2];
+    double two = diff.stream().mapToDouble(figure).sorted().toArray()[Candidate.ROUNDS / 2];
     System.out.printf("%-14s verify %6.1f  diff %6.1f  ratio %.2f%n", unit, one, two, two / one);
   }
 }

@@ -39,7 +39,7 @@ import vaultsnapshot.support.servers.WorkFolder;
 public final class Drill implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String KMS_SECTION = "KMS key lost";
-  static final String KMS_KEY = "key-of-the-drill";
+  private static final String KMS_KEY = "key-of-the-drill";
   private static final int SECRETS = 20;
   private static final Map<String, String> GOOD = Map.of("password", "correct");
   private static final Map<String, String> WRONG = Map.of("password", "wrong");
@@ -55,7 +55,9 @@ public final class Drill implements AutoCloseable {
   private static final Pattern SKIPPED =
       Pattern.compile("vault operator unseal; |(?m)^.* raft join\\b.*$");
 
-  private final LocalAws aws;
+  /** The nodes get the key of their seal from this one, too. */
+  private final LocalAws aws = LocalAws.shared();
+
   private final RestorePage page = RestorePage.read();
   private final WorkFolder home = WorkFolder.temporary("drill");
   private final LocalCluster cluster;
@@ -72,8 +74,7 @@ public final class Drill implements AutoCloseable {
   /**
    * @param keys the key for auto-unseal; none for unseal keys
    */
-  Drill(LocalAws aws, Product product, String... keys) throws IOException {
-    this.aws = aws;
+  Drill(Product product, String... keys) throws IOException {
     this.autoUnseal = keys.length > 0;
     this.cluster = LocalCluster.start(product, 3, keys);
     this.unsealKeys = cluster.keys().unsealKeys();
@@ -101,12 +102,12 @@ public final class Drill implements AutoCloseable {
 
   /** Runs all sections; ends with exit code 1 if one fails. */
   public static void main(String[] arguments) {
-    try (LocalAws aws = LocalAws.start()) {
+    try {
       Instant begun = Instant.now();
-      try (Drill drill = new Drill(aws, Product.chosen())) {
+      try (Drill drill = new Drill(Product.chosen())) {
         drill.run();
       }
-      try (Drill drill = new Drill(aws, Product.VAULT, KMS_KEY)) {
+      try (Drill drill = new Drill(Product.VAULT, KMS_KEY)) {
         drill.loseKmsKey();
       }
       System.out.println(
@@ -128,7 +129,7 @@ public final class Drill implements AutoCloseable {
   }
 
   /** Disables the key of a cluster of HashiCorp Vault, which then comes back with unseal keys. */
-  void loseKmsKey() throws IOException, InterruptedException {
+  private void loseKmsKey() throws IOException, InterruptedException {
     System.out.println(KMS_SECTION + ", with HashiCorp Vault");
     prepare();
     walk(page.section(KMS_SECTION));

@@ -2,22 +2,22 @@ package vaultsnapshot.programs.drill;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Product;
 
-/** Every command of docs/restore.md works. */
-@Tag("both-products")
+/** The variants of docs/restore.md that {@code ./drill} doesn't try. */
 final class DrillIT {
   @Test
-  void everySectionBringsTheClusterBack() throws Exception {
-    try (Drill drill = new Drill(LocalAws.shared(), Product.chosen())) {
+  @Tag("vault")
+  void everySectionAlsoWorksWithVault() throws Exception {
+    try (Drill drill = new Drill(Product.VAULT)) {
       drill.run();
     }
   }
 
   @Test
+  @Tag("both-products")
   void clusterWithAutoUnsealIsReplaced() throws Exception {
-    try (Drill drill = new Drill(LocalAws.shared(), Product.chosen(), "kms-key")) {
+    try (Drill drill = new Drill(Product.chosen(), "kms-key")) {
       drill.replaceCluster();
     }
   }
