@@ -323,6 +323,7 @@ Resources:
               Action:
                 - s3:DeleteObject
                 - s3:DeleteObjectVersion
+                - s3:ReplicateDelete
                 - s3:PutObjectRetention
                 - s3:PutObjectLegalHold
                 - s3:BypassGovernanceRetention
@@ -434,7 +435,7 @@ Resources:
           - !If
             - UsesKms
             - Effect: Allow
-              Action: kms:Decrypt
+              Action: [kms:Decrypt, kms:GenerateDataKey]
               Resource: !If [CreatesKey, !GetAtt Key.Arn, !Ref EncryptionKey]
               Condition:
                 StringEquals: {kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"}
@@ -632,6 +633,9 @@ Resources:
       CodeUri: .
       Handler: vaultsnapshot.lambda.AuditHandler
       Role: !GetAtt AuditRole.Arn
+      Environment:
+        Variables:
+          REPLICA_BUCKET_ARN: !If [Replicates, !Ref ReplicaBucketArn, !Ref AWS::NoValue]
       Events:
         Age:
           Type: Schedule
@@ -679,8 +683,8 @@ Resources:
       AlarmName: !Sub "${AWS::StackName}-${ClusterName}-TooOldAlarm"
       AlarmDescription: !Sub >-
         The newest scheduled snapshot of ${ClusterName} is older than ${MaxAgeHours} hours, or the hourly check
-        doesn't run. Invoke ${SnapshotFunction} with {"detail": {"action": "check"}}: the answer says what to
-        change. If all checks pass, read the newest ERROR line in the log group ${Logs}, or check the schedule. If the answer
+        doesn't run. Run "vault-snapshot check", or invoke ${SnapshotFunction} with {"detail": {"action": "check"}}: the
+        answer says what to change. If all checks pass, read the newest ERROR line in the log group ${Logs}, or check the schedule. If the answer
         is about another cluster, ClusterName was changed in the stack ${AWS::StackName}: deploy a stack for each cluster.
         If the cluster ${ClusterName} no longer exists, delete this alarm.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
@@ -880,7 +884,7 @@ Outputs:
           - !Sub
             - >-
               ,
-              {"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteObject", "s3:DeleteObjectVersion", "s3:PutObjectRetention", "s3:PutObjectLegalHold", "s3:BypassGovernanceRetention", "s3:UpdateObjectEncryption"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}/${ClusterName}/*", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}"]}}},
+              {"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteObject", "s3:DeleteObjectVersion", "s3:ReplicateDelete", "s3:PutObjectRetention", "s3:PutObjectLegalHold", "s3:BypassGovernanceRetention", "s3:UpdateObjectEncryption"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}/${ClusterName}/*", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}"]}}},
               {"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteBucket", "s3:DeleteBucketPolicy", "s3:PutBucketPolicy", "s3:PutBucketVersioning", "s3:PutBucketObjectLockConfiguration", "s3:PutBucketPublicAccessBlock", "s3:PutEncryptionConfiguration", "s3:PutLifecycleConfiguration", "s3:PutReplicationConfiguration"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}"]}}},
               {"Effect": "Deny", "Principal": "*", "Action": ["s3:PutObjectTagging", "s3:PutObjectVersionTagging"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}/${ClusterName}/*", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}", "${SnapshotRole.Arn}"]}}}
             - Administrators: !Join ['", "', !Split [",", !Sub "${AdministratorArns},arn:${AWS::Partition}:iam::${AWS::AccountId}:root"]]

@@ -39,6 +39,7 @@ final class ArchitectureTest {
           "cli.options",
           "cli.selection",
           "cli.terminal",
+          "stack.status",
           "stack",
           "recovery.recover",
           "recovery.recover.online",

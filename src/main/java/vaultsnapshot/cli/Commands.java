@@ -34,12 +34,15 @@ import vaultsnapshot.cli.recover.EndPauseCommand;
 import vaultsnapshot.cli.recover.RecoverCommand;
 import vaultsnapshot.cli.restore.RaftCommand;
 import vaultsnapshot.cli.restore.RestoreCommand;
+import vaultsnapshot.cli.stack.BackupCommand;
 import vaultsnapshot.cli.stack.CheckCommand;
 import vaultsnapshot.cli.stack.SetupCommand;
+import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.errors.Failures;
@@ -78,8 +81,17 @@ public record Commands(CommandContext context) implements Callable<Integer> {
           "diff",
           "usage",
           "check",
+          "status",
+          "backup",
           "spare-key",
           "generate-completion");
+
+  /** These commands need neither a bucket nor a stack. All others have the option --cluster. */
+  private static final Set<String> WITHOUT_CLUSTER =
+      Set.of("setup", "raft", "end-pause", "generate-completion");
+
+  /** These commands store a backup in the bucket if they have one. */
+  private static final Set<String> STORE_BACKUPS = Set.of("snapshot", "restore");
 
   /** Runs the command that the arguments name and returns its exit code. */
   public int run(String... arguments) {
@@ -108,29 +120,43 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion());
     completion.getCommandSpec().usageMessage().hidden(true);
     // A command that changes no cluster also belongs in READ_ONLY.
-    return new CommandLine(this)
-        .addSubcommand(new ListCommand(context))
-        .addSubcommand(new VerifyCommand(context))
-        .addSubcommand(new SnapshotCommand(context))
-        .addSubcommand(new RestoreCommand(context))
-        .addSubcommand(new OpenCommand(context))
-        .addSubcommand(new RaftCommand(context))
-        .addSubcommand(new KvCommand(context))
-        .addSubcommand(new RecoverCommand(context))
-        .addSubcommand(new DiffCommand(context))
-        .addSubcommand(new EndPauseCommand(context))
-        .addSubcommand(new UsageCommand(context))
-        .addSubcommand(new SetupCommand(context))
-        .addSubcommand(new CheckCommand(context))
-        .addSubcommand(new SpareKeyCommand(context))
-        .addSubcommand("inspect", inspect)
-        .addSubcommand(completion)
-        .setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
+    CommandLine root =
+        new CommandLine(this)
+            .addSubcommand(new ListCommand(context))
+            .addSubcommand(new VerifyCommand(context))
+            .addSubcommand(new SnapshotCommand(context))
+            .addSubcommand(new RestoreCommand(context))
+            .addSubcommand(new OpenCommand(context))
+            .addSubcommand(new RaftCommand(context))
+            .addSubcommand(new KvCommand(context))
+            .addSubcommand(new RecoverCommand(context))
+            .addSubcommand(new DiffCommand(context))
+            .addSubcommand(new EndPauseCommand(context))
+            .addSubcommand(new UsageCommand(context))
+            .addSubcommand(new SetupCommand(context))
+            .addSubcommand(new CheckCommand(context))
+            .addSubcommand(new BackupCommand(context))
+            .addSubcommand(new StatusCommand(context))
+            .addSubcommand(new SpareKeyCommand(context))
+            .addSubcommand("inspect", inspect)
+            .addSubcommand(completion);
+    addClusterOption(root);
+    return root.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
         .setExecutionStrategy(this::execute)
         .setParameterExceptionHandler((failure, _) -> reportUsageError(failure))
         .setExecutionExceptionHandler((failure, _, _) -> reportFailure(failure));
+  }
+
+  private void addClusterOption(CommandLine command) {
+    if (WITHOUT_CLUSTER.contains(command.getCommandName())) {
+      return;
+    }
+    if (command.getSubcommands().isEmpty()) {
+      command.addMixin("cluster", context.cluster());
+    }
+    command.getSubcommands().values().forEach(this::addClusterOption);
   }
 
   private int execute(ParseResult arguments) {
@@ -140,6 +166,20 @@ public record Commands(CommandContext context) implements Callable<Integer> {
           .ifPresent(message -> {
             throw new ParameterException(command, message);
           });
+    }
+    Optional<String> cluster = context.cluster().option();
+    if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
+      throw new ParameterException(
+          command, "--cluster needs a cluster's name. 'vault-snapshot status' shows all names.");
+    }
+    if (cluster.isPresent()
+        && STORE_BACKUPS.contains(command.getCommandName())
+        && !command.isUsageHelpRequested()) {
+      try {
+        context.cluster().findBucket(context);
+      } catch (IOException failure) {
+        return reportFailure(failure);
+      }
     }
     return new RunLast().execute(arguments);
   }

@@ -2,6 +2,7 @@ package vaultsnapshot.cli;
 
 import java.io.Console;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
+import vaultsnapshot.cli.terminal.ClusterChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.InterruptHandler;
@@ -38,8 +40,10 @@ public final class Main {
       AwsHttpClients.useByDefault();
     }
     useDefaultRegion(System.getenv());
+    ClusterChoice cluster = new ClusterChoice(Optional.of(Path.of("samconfig.toml")));
     CommandContext context =
-        new CommandContext(System.getenv(), System.in, out, err, terminal, InstantSource.system());
+        new CommandContext(
+            System.getenv(), System.in, out, err, terminal, InstantSource.system(), cluster);
     int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
     // On a full disk, a secret that was cut off would otherwise look like a success.
     if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {

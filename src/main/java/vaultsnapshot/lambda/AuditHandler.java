@@ -67,7 +67,12 @@ public final class AuditHandler implements RequestStreamHandler {
   private String run(AuditAction action, InvocationContext invocation)
       throws IOException, InterruptedException {
     Bucket bucket = new Bucket(s3, settings, invocation.deadlines().work());
-    Audit audit = new Audit(new SnapshotCatalog(bucket), invocation.log(), InstantSource.system());
+    Audit audit =
+        new Audit(
+            new SnapshotCatalog(bucket),
+            environment.text("REPLICA_BUCKET_ARN"),
+            invocation.log(),
+            InstantSource.system());
     return switch (action) {
       case AGE -> {
         SnapshotAge age = audit.age();

@@ -11,19 +11,22 @@ import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.Printable;
 
 /** The Region and the profile of a stack. */
 public record AwsAccount(String region, Optional<String> profile) {
-  /** The setup check answers within two minutes, also if nothing else answers. */
-  private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   /** As for {@code sam deploy}, the file's settings come before the shell's. */
   public static AwsAccount of(SamConfig config) throws InvalidInputException {
@@ -51,17 +54,34 @@ public record AwsAccount(String region, Optional<String> profile) {
         + Printable.shellWord(region);
   }
 
+  /** Returns a client that the caller must close. */
+  public S3Client s3(StorageSettings settings) {
+    S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
+    profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
+    return builder.region(Region.of(region)).build();
+  }
+
   /**
    * Sends a request with a client of its own, and explains its failure.
    *
    * @param action the permission that the request needs
    */
-  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
+  public <
+          B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>,
+          C extends SdkAutoCloseable,
+          T>
       T call(B builder, String action, Function<C, T> request) throws ExplainedException {
+    return call(builder, SOCKET_TIMEOUT, action, request);
+  }
+
+  /** Like the other {@code call}, but waits so long for the answer. */
+  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
+      T call(B builder, Duration timeout, String action, Function<C, T> request)
+          throws ExplainedException {
     profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
     builder
         .region(Region.of(region))
-        .httpClientBuilder(AwsHttpClients.builder().socketTimeout(SOCKET_TIMEOUT));
+        .httpClientBuilder(AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true));
     String failed = "%s in %s failed: ".formatted(action, region);
     try (C client = builder.build()) {
       return request.apply(client);

@@ -86,6 +86,14 @@ public final class SamConfig {
     return !parameters().getOrDefault(SECRET, "").matches("|.*:123456789012:secret:.*-AbCdEf");
   }
 
+  public Optional<String> stackName() {
+    return setting("stack_name");
+  }
+
+  public String cluster() throws InvalidInputException {
+    return parameters().getOrDefault("ClusterName", "");
+  }
+
   /** Returns a setting of {@code sam deploy}, such as {@code region}. */
   public Optional<String> setting(String key) {
     return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());

@@ -1,4 +1,7 @@
-/** Prepares a cluster for its stack, and checks a deployed stack. Knows no terminal. */
+/**
+ * Prepares a cluster for its stack, and finds, checks and starts a deployed stack. Knows no
+ * terminal.
+ */
 @NullMarked
 package vaultsnapshot.stack;
 

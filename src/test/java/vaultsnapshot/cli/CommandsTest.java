@@ -23,7 +23,7 @@ import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class CommandsTest {
-  private static final int SCREEN_LINES = 24;
+  private static final int SCREEN_LINES = 28;
   private static final int SCREEN_COLUMNS = 80;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -44,6 +44,8 @@ final class CommandsTest {
         "diff",
         "setup",
         "check",
+        "backup",
+        "status",
         "kv",
         "kv list",
         "kv get"
@@ -111,6 +113,15 @@ final class CommandsTest {
         "setup --cluster-name a --subnets subnet-1|need each other",
         "check --config-file missing.toml|can't be read",
         "check --config-env missing|has no stack_name",
+        "check --cluster a --stack-name b|can't be used with",
+        "backup --label No_Label|--label: got 'No_Label'",
+        "backup --config-file missing.toml|can't be read",
+        "status --since week|needs days such as 90d",
+        "status --since 500d|CloudWatch keeps no older metrics",
+        "status --since 2999-01-01|must be within",
+        "kv get a --cluster a/b|--cluster needs a cluster's name",
+        "open --record newest|write the command after --",
+        "open --record pom.xml -- true|needs a snapshot in a cluster's folder",
         "list --since yesterday|Use a UTC date or time",
         "list --limit many|is not an int",
         "kv get a --format x|expected one of [table, json]",

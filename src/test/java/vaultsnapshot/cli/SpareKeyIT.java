@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -240,7 +241,7 @@ final class SpareKeyIT {
     StorageSettings settings = StorageSettings.read(new Environment(variables, new Problems()));
     Bucket bucket = new Bucket(AWS.s3(), settings, Instant.now().plusSeconds(120));
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), InstantSource.system());
-    return new Audit(new SnapshotCatalog(bucket), log, InstantSource.system())
+    return new Audit(new SnapshotCatalog(bucket), Optional.empty(), log, InstantSource.system())
         .run().problems().stream()
             .filter(problem -> problem.subject().contains("spare-keys/"))
             .map(problem -> problem.message())

@@ -6,21 +6,28 @@ import com.google.gson.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.iam.GuardedAws;
@@ -30,6 +37,7 @@ import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 
 /** The deployed stack backs up on schedule, needs all of its permissions, and alerts. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DeployIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -57,7 +65,7 @@ final class DeployIT {
   @BeforeAll
   static void deploy() throws Exception {
     readme = Page.read("README.md").section("Deploy").commands().lines().toList();
-    assertThat(readme).hasSize(5);
+    assertThat(readme).hasSize(6);
     stack = new DeployedStack(readme.subList(0, 4));
     for (String name : List.of("Snapshot", "Audit")) {
       GuardedAws guard =
@@ -77,23 +85,64 @@ final class DeployIT {
     stack.close();
   }
 
+  /** Returns the screen, which ends with the exit code. */
+  private static String run(String command) throws Exception {
+    return stack.type(command + " && echo exit 0 || echo exit $?");
+  }
+
+  /** The other tests leave problems in the bucket, and add a second cluster. */
   @Test
-  void checkPassesAfterTheMailIsConfirmed() throws Exception {
-    String check = readme.getLast() + " && echo exit 0 || echo exit $?";
-    assertThat(stack.type(check))
+  @Order(1)
+  void readmeEndsWithAHealthyCluster() throws Exception {
+    String check = readme.get(4);
+    assertThat(run(check))
         .containsPattern("minutes.\\s+failed +alarm mail +you@example.com gets no alarms yet")
         .contains("exit 1");
     stack.confirmMail();
-    String screen = stack.type(check);
-    assertThat(screen).contains("has confirmed its subscription", "All is well.", "exit 0");
+    assertThat(run(check))
+        .contains("has confirmed its subscription", "note: No audit has finished yet", "exit 0")
+        .doesNotContain("All is well.");
+
+    assertThat(run(readme.getLast())).contains("-by-hand.snap", "The audit passed.", "exit 0");
+    // LocalStack ignores the template's log group.
+    String log =
+        "logs filter-log-events --log-group-name /aws/lambda/" + stack.physicalId("AuditFunction");
+    Waiting.until(
+        "the audit's metrics",
+        Duration.ofSeconds(30),
+        () -> stack.aws(log).contains("NewAuditProblems"));
+    assertThat(stack.aws(log)).contains("NewestAgeSeconds");
+    String screen = run(check);
+    assertThat(screen).contains("All is well.", "exit 0");
     assertThat(screen.lines()).hasSizeLessThan(16);
 
-    String printed =
-        screen.lines().filter(line -> line.startsWith("  ")).collect(Collectors.joining("\n"));
-    assertThat(stack.type(Shell.awsCli(stack.aws()) + printed + "\n./vault-snapshot list"))
-        .contains("-by-hand.snap");
-    assertThat(stack.type("./vault-snapshot check --stack-name missing || echo exit $?"))
+    String byHand = Page.read("docs/operations.md").command("./vault-snapshot backup");
+    assertThat(run(byHand + "\n./vault-snapshot list"))
+        .containsPattern("verified .*-before-upgrade.snap");
+    String export =
+        screen.lines().filter(line -> line.startsWith("  export")).findFirst().orElseThrow();
+    assertThat(run(export + "\ncd events\n../vault-snapshot list")).contains("-by-hand.snap");
+    assertThat(run("./vault-snapshot check --stack-name missing"))
         .contains("doesn't exist in eu-central-1", "exit 2");
+  }
+
+  @Test
+  @Order(2)
+  void documentedRestoreTestIsRecordedAndPrintsNoSecret() throws Exception {
+    String job = Page.read("docs/status.md").blocks("crontab").lines().toList().getLast();
+    stack.writeSecret("canary", "the-canary-value");
+    stack.invoke("SnapshotFunction", "{}");
+    String command =
+        stack.withUnsealKeys(job.replaceFirst(".* vault-snapshot", "./vault-snapshot"));
+    assertThat(run(command))
+        .contains("passed. This is recorded.", "exit 0")
+        .doesNotContain("the-canary-value");
+    assertThat(run("./vault-snapshot status"))
+        .containsPattern(
+            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +passed, \\d+ min ago +none")
+        .contains("exit 0");
+    assertThat(run(command.replace("secret/canary", "secret/missing")))
+        .contains("failed. This is recorded.", "exit 2");
   }
 
   @Test
@@ -125,16 +174,83 @@ final class DeployIT {
     assertThat(used).isEqualTo(allowed);
   }
 
+  /** It breaks the stack that the other tests need. */
   @Test
-  void secondClusterGetsItsOwnStack() throws Exception {
-    Map<String, String> second = stack.deploySecondCluster();
-    JsonObject receipt = stack.invoke(second.getOrDefault("SnapshotFunction", ""), "{}");
-    assertThat(receipt.get("cluster").getAsString()).isEqualTo("staging");
-    assertThat(receipt.get("bucket").getAsString())
-        .isEqualTo(second.get("Bucket"))
-        .isNotEqualTo(stack.physicalId("Bucket"));
-    assertThat(stack.invoke("SnapshotFunction", "{}").get("cluster").getAsString())
-        .isEqualTo("production");
+  @Order(Integer.MAX_VALUE)
+  void statusAndCheckNameWhatIsBrokenInTwoStacks() throws Exception {
+    String topic =
+        stack.aws(
+            "sns create-topic --name encrypted --attributes KmsMasterKeyId=alias/aws/sns --output text");
+    Map<String, String> staging =
+        stack.deploySecondCluster(
+            "'Schedule=\"rate(1 day)\"', 'AlarmTopicArn=%s', 'EncryptionKey=sse-s3', 'ReplicaBucketArn=arn:aws:s3:::replica',"
+                .formatted(topic));
+    try (GuardedAws guard = new GuardedAws(stack.aws(), Policies.allBut(), "key")) {
+      guard.backdateListings();
+      guard.reportReplication("PENDING");
+      stack.host().connect(staging.getOrDefault("AuditFunction", ""), guard::connect);
+      String bucket = staging.getOrDefault("Bucket", "");
+      store(
+          bucket,
+          new SnapshotName("staging", Instant.now().minus(Duration.ofHours(7)), Optional.empty())
+              .key());
+      assertThat(run("./vault-snapshot backup --config-env staging"))
+          .contains("stored s3://" + bucket + "/staging/", "The audit found: replica: ");
+    }
+    stack.editSamConfig("'Schedule=\"rate(1 minute)\"',", "");
+    String damaged = breakProduction();
+
+    String[] ofProduction = {
+      "The schedule is switched off",
+      "FailedEventsAlarm is on",
+      damaged + ": The snapshot is damaged"
+    };
+    String[] ofStaging = {"older than MaxAgeHours", "has waited more than 6 hours for its copy"};
+    assertThat(run("./vault-snapshot status"))
+        .containsPattern("production .* switched off .* problems?, .*FailedEventsAlarm")
+        .containsPattern("staging +overdue, 7 h ago +every day .* stuck ")
+        .contains(ofProduction)
+        .contains(ofStaging)
+        .contains("exit 1");
+    assertThat(run("./vault-snapshot check"))
+        .contains(ofProduction)
+        .contains(
+            "failed: The schedule is switched off",
+            "SAM keeps the value of a removed line",
+            "exit 1");
+    assertThat(run("./vault-snapshot check --cluster staging"))
+        .contains(ofStaging)
+        .contains("up to 24 hours apart", "can't use the topic's key alias/aws/sns", "exit 1");
+    // The command must see the same times in the listing as the audit.
+    String s3 =
+        "AWS_ENDPOINT_URL_S3=" + Objects.requireNonNull(GUARDS.get("Audit")).proxy().address();
+    assertThat(run(s3 + " ./vault-snapshot list --cluster production"))
+        .containsPattern("damaged, says the audit +" + damaged);
+  }
+
+  /** Returns the key of the damaged snapshot. */
+  private static String breakProduction() {
+    stack.aws("events disable-rule --name " + stack.physicalId("SnapshotFunctionBackup"));
+    // A scheduled backup may still be running, and the audit must read this one as the newest.
+    String key =
+        new SnapshotName("production", Instant.now().plusSeconds(60), Optional.empty()).key();
+    store(stack.physicalId("Bucket"), key);
+    stack.invoke("AuditFunction", "{}");
+    // LocalStack evaluates this alarm, and would end a state that the test has only set.
+    stack.aws(
+        "cloudwatch put-metric-data --namespace AWS/SQS --metric-name ApproximateNumberOfMessagesVisible --value 1 --dimensions QueueName="
+            + stack.physicalId("FailedEvents").replaceFirst(".*/", ""));
+    stack.aws(
+        "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
+            + stack.physicalId("FailedEventsAlarm"));
+    return key;
+  }
+
+  private static void store(String bucket, String key) {
+    stack
+        .aws()
+        .s3()
+        .putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("damaged"));
   }
 
   @Test
@@ -196,7 +312,7 @@ final class DeployIT {
                 .replace("vault-snapshot", "another"),
             "vault auth disable approle\n",
             operations.section("Variables").commands(),
-            operations.section("Take a backup by hand").commands(),
+            operations.section("With the AWS CLI").commands(),
             "jq . answer.json\n");
     Files.createSymbolicLink(
         folder.resolve("events"), InstalledTools.projectFolder().resolve("events"));

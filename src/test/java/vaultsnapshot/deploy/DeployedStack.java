@@ -103,9 +103,37 @@ final class DeployedStack implements AutoCloseable {
                     : screen.endsWith("Set this up? ") ? "y" : "");
   }
 
-  /** Deploys the stack of a second cluster, as setup says. Returns its physical IDs. */
-  Map<String, String> deploySecondCluster() throws IOException, InterruptedException {
+  void writeSecret(String name, String value) throws IOException, InterruptedException {
+    type(
+        "vault secrets enable -path=secret kv\nvault kv put secret/%s value=%s"
+            .formatted(name, value));
+  }
+
+  /** Returns a command that gets the unseal keys on standard input, and has the program vault. */
+  String withUnsealKeys(String command) throws IOException {
+    Path keys = Files.write(folder.resolve("keys"), cluster.keys().unsealKeys());
+    Path programs = folder.folder("programs");
+    Files.createSymbolicLink(programs.resolve("vault"), InstalledTools.openBao());
+    Files.createSymbolicLink(programs.resolve("bao"), InstalledTools.openBao());
+    return "PATH='%s':\"$PATH\" %s < '%s'".formatted(programs, command, keys);
+  }
+
+  void editSamConfig(String text, String replacement) throws IOException {
+    Path config = project.resolve("samconfig.toml");
+    assertThat(config).content().contains(text);
+    Files.writeString(config, Files.readString(config).replace(text, replacement));
+  }
+
+  /**
+   * Deploys the stack of a second cluster, as setup says. Returns its physical IDs.
+   *
+   * @param parameters more elements for the list in samconfig.toml
+   */
+  Map<String, String> deploySecondCluster(String parameters)
+      throws IOException, InterruptedException {
     String screen = type("./vault-snapshot setup --cluster-name staging --email you@example.com");
+    assertThat(screen).contains("./vault-snapshot backup --config-env staging");
+    editSamConfig("\"ClusterName=staging\",", "\"ClusterName=staging\", " + parameters);
     type(screen.lines().filter(line -> line.contains("sam deploy")).findFirst().orElseThrow());
     Map<String, String> ids = physicalIds(SECOND_NAME);
     host.connect(ids.getOrDefault("SnapshotFunction", ""), function -> function.using(aws));

@@ -3,7 +3,7 @@ package vaultsnapshot.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +18,7 @@ final class StackCheckTest {
     "true, passed, true",
     "true, not-tried, true",
     "false, not-tried, false",
+    "true, note, true",
     "true, warning, false",
     "false, failed, false",
     "true, unknown, false"
@@ -25,7 +26,7 @@ final class StackCheckTest {
   void allIsWellOnlyWithoutProblems(boolean passed, String result, boolean well) {
     List<Finding> findings =
         StackCheck.findings(Json.of("checks", List.of(Json.of("result", result))));
-    assertThat(new Report("f", "b", "c", passed, findings).allIsWell()).isEqualTo(well);
+    assertThat(new Report(passed, findings).allIsWell()).isEqualTo(well);
   }
 
   @Test
@@ -44,7 +45,7 @@ final class StackCheckTest {
   })
   void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
     Finding finding =
-        new StackCheck(new AwsAccount("eu-west-1", Optional.of("ops")), "stack")
+        new AlarmTopicCheck(ParameterCheckTest.stack(Map.of()))
             .mail(email, "topic", List.of(state));
     assertThat(finding.result()).isEqualTo(result);
     assertThat(finding.text()).contains(text);

@@ -58,7 +58,7 @@ public final class Template {
     return section("Resources").keySet();
   }
 
-  JsonObject section(String name) {
+  public JsonObject section(String name) {
     return sections.getAsJsonObject(name);
   }
 

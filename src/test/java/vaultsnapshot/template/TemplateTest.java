@@ -66,6 +66,13 @@ final class TemplateTest {
   }
 
   @Test
+  void auditKnowsTheReplica() {
+    Stack stack = ExampleStack.with(Map.of("ReplicaBucketArn", "arn:aws:s3:::replica"));
+    assertThat(stack.properties("AuditFunction").get("Environment").toString())
+        .contains("\"REPLICA_BUCKET_ARN\":\"arn:aws:s3:::replica\"");
+  }
+
+  @Test
   void lifecycleRulesDeleteTaggedSnapshots() {
     Map<String, String> parameters = Map.of("RetentionDays", "5,14,60,400");
     Map<String, Integer> expected = Map.of("hourly", 5, "manual", 90);

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.backups;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -11,10 +12,13 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.catalog.EarlyDeletions;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.SnapshotPage;
 import vaultsnapshot.core.catalog.SnapshotPageReader;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.tasks.Task;
 
 /** Lists the stored snapshots. */
 @Command(
@@ -63,12 +67,25 @@ public final class ListCommand implements Callable<Integer> {
       Optional<SnapshotName> first =
           from.isPresent() ? Optional.of(store.name(from.get())) : Optional.empty();
       SnapshotPage page =
-          new SnapshotPageReader(store.catalog(), store.settings().cluster())
+          new SnapshotPageReader(store.catalog(), store.settings().cluster(), context::note)
               .page(since, first, limit);
       context.print(json ? page.toJson().strip() : text(page));
       String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
       note.lines().forEach(context::note);
+      reportEarlyDeletions(store);
       return ExitCode.SUCCESS;
+    }
+  }
+
+  private void reportEarlyDeletions(CatalogConnection store)
+      throws IOException, InterruptedException {
+    // Some stores have no versions, and read-only credentials often may not list them.
+    List<String> keys =
+        Task.unlessRefused(new EarlyDeletions(store.catalog())::find).orElse(List.of());
+    if (!keys.isEmpty()) {
+      context.note(
+          "Warning: These snapshots were deleted before their time: %s. S3 keeps them only for a limited time. To bring them back, follow \"Bring back deleted snapshots\" in docs/operations.md."
+              .formatted(Problems.firstOf(keys, ", ")));
     }
   }
 

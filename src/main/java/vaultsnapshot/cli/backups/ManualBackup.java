@@ -23,7 +23,6 @@ import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.PartBuffers;
-import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.telemetry.Log;
 
 /** Takes a backup from the command line, with the user's own token and AWS credentials. */
@@ -40,10 +39,14 @@ public final class ManualBackup {
     Environment environment = context.environment();
     Settings settings = Settings.read(environment);
     ClusterSecret secret = VaultVariables.read(environment);
+    if (settings.storage().bucket().isEmpty()) {
+      environment
+          .problems()
+          .add("--cluster NAME", "stores the snapshot in the bucket of this cluster's stack");
+    }
     environment.problems().throwIfAny("Settings");
-    CatalogConnection.requireRegion();
     Instant deadline = Deadlines.transfer();
-    try (S3Client s3 = S3Clients.build(settings.storage());
+    try (S3Client s3 = CatalogConnection.connect(context, settings.storage());
         ProgressLine progress = new ProgressLine(context)) {
       if (context.terminal() && !quiet) {
         context.note("Taking a snapshot of " + settings.storage().cluster() + ".");

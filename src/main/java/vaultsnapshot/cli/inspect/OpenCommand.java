@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.options.SpareKeyOption;
@@ -36,7 +37,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
     header = "Look into a snapshot with the usual tools.",
     description =
         "The command starts the installed 'vault' or 'bao' as a temporary server with the snapshot's data. The server is reachable only from this machine and contacts no other system. Your cluster isn't changed.",
-    customSynopsis = "vault-snapshot open SNAPSHOT [-- COMMAND...]")
+    customSynopsis = "vault-snapshot open [--record] SNAPSHOT [-- COMMAND...]")
 public final class OpenCommand implements Callable<Integer> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
@@ -58,6 +59,11 @@ public final class OpenCommand implements Callable<Integer> {
           "Run this command with the server's address and token, close the server, and exit with the command's exit code. Without a command, the server runs until you press Ctrl-C.")
   private List<String> command = List.of();
 
+  @Option(
+      names = "--record",
+      description = "Record the command's result as a restore test, which 'status' shows.")
+  private boolean record;
+
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
   public OpenCommand(CommandContext context) {
@@ -66,20 +72,31 @@ public final class OpenCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    requireRunnable();
+    requireSeparator();
+    if (record) {
+      return RestoreTestRecord.forSnapshot(context, argument).run(this::openAndRun);
+    }
+    return openAndRun();
+  }
+
+  private int openAndRun() throws IOException, InterruptedException {
+    requireProgram();
     try (TemporaryServer server = open()) {
       return command.isEmpty() ? keepOpen(server) : run(server);
     }
   }
 
-  /** Notices a mistyped command before the download. */
-  private void requireRunnable() throws InvalidInputException {
+  private void requireSeparator() throws InvalidInputException {
     boolean expected = specification.commandLine().getParseResult().originalArgs().contains("--");
-    if (expected == command.isEmpty()) {
+    if (expected == command.isEmpty() || (record && command.isEmpty())) {
       throw new InvalidInputException(
           "Arguments", "write the command after --, as in: open newest -- vault kv get a/b");
     }
-    if (expected && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
+  }
+
+  /** Notices a mistyped command before the download. */
+  private void requireProgram() throws InvalidInputException {
+    if (!command.isEmpty() && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
           "Command", "'%s' isn't a program on your PATH".formatted(command.getFirst()));
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.AwsAccount;
 
 /** Opens a cluster's catalog for a command, and closes its S3 client. */
 public record CatalogConnection(StorageSettings settings, S3Client s3) implements AutoCloseable {
@@ -40,7 +40,9 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
 
   private static final int MAX_EXAMPLES = 3;
 
-  /** Opens the bucket and cluster that the variables name, or else the bucket's only cluster. */
+  /**
+   * Opens the bucket and cluster of the variables or the stack, or else the bucket's only cluster.
+   */
   public static CatalogConnection open(CommandContext context)
       throws IOException, InterruptedException {
     return openFor(context, SnapshotSelector.NEWEST);
@@ -57,6 +59,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
           "Unknown date '" + snapshot + "'",
           "write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z");
     }
+    context.cluster().findBucket(context);
     try {
       CatalogConnection store = open(context, Map.of());
       if (!store.settings.cluster().isEmpty()) {
@@ -147,13 +150,28 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
 
   private static CatalogConnection open(CommandContext context, Map<String, String> replaced)
       throws InvalidInputException {
-    Map<String, String> variables = new HashMap<>(context.variables());
+    Map<String, String> variables = context.cluster().forReading(context.variables());
     variables.putAll(replaced);
     Environment environment = new Environment(variables, new Problems());
     StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
+    if (settings.bucket().isEmpty()) {
+      environment
+          .problems()
+          .add("--cluster NAME", "finds the bucket without variables, by the cluster's stack");
+    }
     environment.problems().throwIfAny("Settings");
+    return new CatalogConnection(settings, connect(context, settings));
+  }
+
+  /** Returns a client that the caller must close. */
+  public static S3Client connect(CommandContext context, StorageSettings settings)
+      throws InvalidInputException {
+    Optional<AwsAccount> account = context.cluster().accountOf(settings.bucket());
+    if (account.isPresent()) {
+      return account.get().s3(settings);
+    }
     requireRegion();
-    return new CatalogConnection(settings, S3Clients.build(settings));
+    return S3Clients.build(settings);
   }
 
   /** Whether {@code text} has the form {@code s3://BUCKET/CLUSTER/SNAPSHOT}. */
@@ -225,7 +243,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
    *
    * @throws InvalidInputException if there is none
    */
-  public static void requireRegion() throws InvalidInputException {
+  private static void requireRegion() throws InvalidInputException {
     try {
       DefaultAwsRegionProviderChain.builder().build().getRegion();
     } catch (SdkClientException none) {

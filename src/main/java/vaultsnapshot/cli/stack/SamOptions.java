@@ -22,6 +22,10 @@ final class SamOptions {
       description = "Use this file instead of samconfig.toml.")
   Path file = DEFAULT_FILE;
 
+  boolean hasDefaultFile() {
+    return file.equals(DEFAULT_FILE);
+  }
+
   /** Returns the options with which the next commands find the same stack. */
   static String of(SamConfig config) {
     return (config.file().equals(DEFAULT_FILE)

@@ -21,6 +21,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.stack.Network;
+import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.Setup;
 import vaultsnapshot.stack.SetupPlan;
 import vaultsnapshot.stack.SetupPlan.Part;
@@ -110,10 +111,18 @@ public final class SetupCommand implements Callable<Integer> {
       // The archive contains the built function.
       String build = plan.config().setting("template_file").isPresent() ? "  sam build\n" : "";
       context.print(
-          "\nNext:\n%s  sam deploy%s\n  ./vault-snapshot check%s"
-              .formatted(build, options, options));
+          "\nNext:\n%s  sam deploy%s\n  ./vault-snapshot check%s\n  ./vault-snapshot backup%s"
+              .formatted(build, options, options, backupOptions(plan.config())));
       return ExitCode.SUCCESS;
     }
+  }
+
+  /** Unlike SAM, the command {@code backup} doesn't choose the default among several clusters. */
+  private String backupOptions(SamConfig config) {
+    String options = SamOptions.of(config);
+    return config.environment().equals(SamConfig.DEFAULT)
+        ? options + " --cluster " + cluster
+        : options;
   }
 
   private SetupRequest request() throws InvalidInputException {

@@ -1,4 +1,4 @@
-/** The commands that set up and check a deployed stack. */
+/** The commands that set up, check and start a deployed stack. */
 @NullMarked
 package vaultsnapshot.cli.stack;
 

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.VaultVariables;
 
@@ -22,8 +23,20 @@ public record CommandContext(
     PrintStream out,
     PrintStream err,
     boolean terminal,
-    InstantSource clock) {
+    InstantSource clock,
+    ClusterChoice cluster) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
+
+  /** Creates a context that ignores a samconfig.toml in the current folder. */
+  public CommandContext(
+      Map<String, String> variables,
+      InputStream in,
+      PrintStream out,
+      PrintStream err,
+      boolean terminal,
+      InstantSource clock) {
+    this(variables, in, out, err, terminal, clock, new ClusterChoice(Optional.empty()));
+  }
 
   /** Prints a line of the command's result. */
   public void print(String line) {
@@ -54,7 +67,7 @@ public record CommandContext(
 
   /** Returns the same context with another standard input. */
   public CommandContext with(InputStream input) {
-    return new CommandContext(variables, input, out, err, terminal, clock);
+    return new CommandContext(variables, input, out, err, terminal, clock, cluster);
   }
 
   /** Returns the namespace for secrets. It is empty for the root namespace. */
@@ -62,9 +75,9 @@ public record CommandContext(
     return VaultVariables.namespace(environment());
   }
 
-  /** Returns the environment variables with an empty list of problems. */
+  /** Returns the environment variables and what {@code --cluster} sets, with no problems yet. */
   public Environment environment() {
-    return VaultVariables.withBaoVariables(variables);
+    return VaultVariables.withBaoVariables(cluster.forWriting(variables));
   }
 
   /** Returns the folder for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */

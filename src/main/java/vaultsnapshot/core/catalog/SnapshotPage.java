@@ -37,7 +37,7 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
       Optional<Long> raftIndex,
       Optional<String> clusterId,
       @SerializedName("problem") Optional<String> unverifiedReason) {
-    /** Whether the receipt matches the object. Only verified snapshots get a receipt. */
+    /** Whether the receipt matches the object, and the last audit had no objection. */
     public boolean verified() {
       return unverifiedReason.isEmpty();
     }

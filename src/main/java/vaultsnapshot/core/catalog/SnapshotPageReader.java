@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.catalog.Retention.Stay;
 import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 
-/** Lists snapshots page by page, with data from their receipts, metadata and tags. */
-public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
+/** Lists snapshots page by page, with data from their receipts, metadata, tags and last audit. */
+public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consumer<String> notes) {
 
   /**
    * Reads one page.
@@ -47,9 +49,17 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
     Map<SnapshotName, Stay> stays =
         Retention.of(folder.snapshots(), due.days()).stream()
             .collect(Collectors.toMap(Stay::name, stay -> stay));
+    Optional<LastAudit> audit = Optional.empty();
+    try {
+      audit = LastAudit.read(catalog, folder);
+    } catch (ExplainedException unreadable) {
+      notes.accept(
+          "The last audit can't be read, so a damaged snapshot may be shown as verified. "
+              + unreadable.getMessage());
+    }
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     for (ListedSnapshot listed : rest.subList(0, Math.min(size, rest.size()))) {
-      entry(Objects.requireNonNull(stays.get(listed.name())), due).ifPresent(entries::add);
+      entry(Objects.requireNonNull(stays.get(listed.name())), due, audit).ifPresent(entries::add);
     }
     Optional<String> next =
         rest.size() > size ? Optional.of(rest.get(size).name().key()) : Optional.empty();
@@ -57,7 +67,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
   }
 
   /** Returns nothing if the snapshot has expired since the listing. */
-  private Optional<SnapshotPage.Entry> entry(Stay stay, DueSnapshots due)
+  private Optional<SnapshotPage.Entry> entry(Stay stay, DueSnapshots due, Optional<LastAudit> audit)
       throws IOException, InterruptedException {
     ListedSnapshot listed = stay.snapshot();
     Optional<BucketObject> found = catalog.find(listed.name());
@@ -75,6 +85,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster) {
     boolean expires =
         Duration.between(listed.storedAt(), end).toDays() < RetentionDays.FOR_EVER.longest();
     List<String> problems = new ArrayList<>();
+    audit.flatMap(last -> last.objectionTo(listed)).ifPresent(problems::add);
     if (!stored.isReadable()) {
       problems.add("archived in " + stored.storageClass());
     }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.DeleteMarkerEntry;
 import software.amazon.awssdk.services.s3.model.GetBucketEncryptionRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationRequest;
 import software.amazon.awssdk.services.s3.model.GetBucketPolicyRequest;
@@ -46,9 +48,12 @@ import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectTaggingRequest;
@@ -225,6 +230,34 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
       request.continuationToken(page.nextContinuationToken());
     } while (page.nextContinuationToken() != null);
     return objects;
+  }
+
+  /** Lists the deleted objects of this cluster of which S3 still has a version. */
+  public List<DeletedObject> listDeleted() throws BucketException, InterruptedException {
+    ListObjectVersionsRequest.Builder request =
+        ListObjectVersionsRequest.builder()
+            .bucket(settings.bucket())
+            .prefix(settings.fullKey(settings.keyPrefix()));
+    Map<String, Instant> deletedAt = new HashMap<>();
+    List<DeletedObject> deleted = new ArrayList<>();
+    ListObjectVersionsResponse page;
+    do {
+      page = send(request.build(), s3::listObjectVersions);
+      for (DeleteMarkerEntry marker : page.deleteMarkers()) {
+        if (Boolean.TRUE.equals(marker.isLatest())) {
+          deletedAt.put(marker.key(), marker.lastModified());
+        }
+      }
+      // S3 lists the newest version of a key first.
+      for (ObjectVersion version : page.versions()) {
+        Instant time = deletedAt.remove(version.key());
+        if (time != null) {
+          deleted.add(new DeletedObject(shortKey(version.key()), version.lastModified(), time));
+        }
+      }
+      request.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker());
+    } while (Boolean.TRUE.equals(page.isTruncated()));
+    return deleted;
   }
 
   /**

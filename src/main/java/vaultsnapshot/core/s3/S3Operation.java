@@ -14,6 +14,7 @@ public enum S3Operation {
   HEAD("HeadObject", "s3:GetObject"),
   GET("GetObject", "s3:GetObject"),
   LIST("ListObjectsV2", "s3:ListBucket"),
+  LIST_VERSIONS("ListObjectVersions", "s3:ListBucketVersions"),
   LIST_UPLOADS("ListMultipartUploads", "s3:ListBucketMultipartUploads"),
   GET_TAGS("GetObjectTagging", "s3:GetObjectTagging"),
   PUT_TAGS("PutObjectTagging", "s3:PutObjectTagging"),

@@ -10,7 +10,13 @@ import vaultsnapshot.core.text.Json;
  * metric format. Each metric costs $0.30 a month, so everything else is only in the log.
  */
 public record Metrics(Log log, String cluster) {
-  private static final String CLUSTER = "Cluster";
+  public static final String NAMESPACE = "VaultSnapshot";
+
+  /** The only dimension. */
+  public static final String CLUSTER = "Cluster";
+
+  public static final String AGE = "NewestAgeSeconds";
+  public static final String AUDIT_PROBLEMS = "AuditProblems";
 
   /**
    * Writes the metrics of a stored snapshot.
@@ -23,7 +29,7 @@ public record Metrics(Log log, String cluster) {
 
   /** Writes the age of the newest snapshot. */
   public void writeAge(long seconds) {
-    write(Json.of("NewestAgeSeconds", seconds));
+    write(Json.of(AGE, seconds));
   }
 
   /**
@@ -32,13 +38,13 @@ public record Metrics(Log log, String cluster) {
    * @param newProblems those that the last audit didn't report
    */
   public void writeAudit(long problems, long newProblems) {
-    write(Json.of("AuditProblems", problems, "NewAuditProblems", newProblems));
+    write(Json.of(AUDIT_PROBLEMS, problems, "NewAuditProblems", newProblems));
   }
 
   private void write(JsonObject values) {
     JsonObject metrics =
         Json.of(
-            "Namespace", "VaultSnapshot",
+            "Namespace", NAMESPACE,
             "Dimensions", List.of(List.of(CLUSTER)),
             "Metrics", values.keySet().stream().map(name -> Json.of("Name", name)).toList());
     // Lambda drops lines below the function's log level, and with them their metrics.

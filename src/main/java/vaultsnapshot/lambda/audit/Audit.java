@@ -14,6 +14,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ReplicaCopy;
 import vaultsnapshot.core.catalog.SharedFolder;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
@@ -38,16 +39,25 @@ public final class Audit {
   /** The time to store the record after the last snapshot was read. */
   private static final Duration RESERVE = Duration.ofSeconds(10);
 
+  private static final String COPY = "replica";
+
   private final Log log;
   private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StorageSettings settings;
+  private final Optional<String> replica;
 
   private final ProblemList problems;
   private Optional<AuditRecord> previous = Optional.empty();
+  private Optional<ReplicaCopy> copy = Optional.empty();
 
-  /** Creates an audit, to be run once. It ends by the catalog's deadline. */
-  public Audit(SnapshotCatalog catalog, Log log, InstantSource clock) {
+  /**
+   * Creates an audit, to be run once. It ends by the catalog's deadline.
+   *
+   * @param replica the ARN of the bucket to which S3 should copy the snapshots
+   */
+  public Audit(SnapshotCatalog catalog, Optional<String> replica, Log log, InstantSource clock) {
+    this.replica = replica;
     this.catalog = catalog;
     this.log = log;
     this.clock = clock;
@@ -95,6 +105,7 @@ public final class Audit {
     previous.ifPresent(record -> problems.markAsKnown(record.problems()));
     checkObjects(folder);
     checkBucket();
+    problems.check(COPY, () -> checkCopy(folder));
 
     RetentionCheck retention =
         new RetentionCheck(
@@ -125,7 +136,8 @@ public final class Audit {
             losses,
             problems.ids(),
             spareKeys.known(),
-            seal);
+            seal,
+            copy);
     if (storeRecord) {
       problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
     }
@@ -199,6 +211,24 @@ public final class Audit {
         .checks().stream()
             .filter(check -> check.result() != SetupReport.Result.PASSED)
             .forEach(check -> problems.add(check.name(), check.finding()));
+  }
+
+  private void checkCopy(SnapshotListing folder) throws IOException, InterruptedException {
+    if (replica.isEmpty()) {
+      return;
+    }
+    // S3 doesn't say when replication was turned on, so the first audit that knows the replica
+    // counts.
+    Instant since =
+        previous
+            .flatMap(AuditRecord::copy)
+            .filter(known -> known.replica().equals(replica.get()))
+            .map(ReplicaCopy::expectedSince)
+            .orElse(now());
+    // If S3 doesn't answer, the next audit must still get this time.
+    copy = Optional.of(new ReplicaCopy(replica.get(), since, ReplicaCopy.State.WAITING));
+    copy = Optional.of(ReplicaCopy.check(catalog, folder, replica.get(), since, now()));
+    copy.get().problem().ifPresent(problem -> problems.add(COPY, problem));
   }
 
   /** Adds what the last audit knew about each snapshot. */

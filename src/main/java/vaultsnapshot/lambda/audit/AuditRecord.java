@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ReplicaCopy;
 import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -15,13 +17,14 @@ import vaultsnapshot.core.text.RecordJson;
 
 /**
  * What an audit leaves for the next one. It is stored as JSON, because a listing shows what exists,
- * but not what should exist.
+ * but not what should exist. Commands read a part of it as {@link LastAudit}.
  *
  * @param snapshots all snapshots that existed
  * @param losses deletions that can still be undone
  * @param problems the reported problems
  * @param spareKeys all spare keys that existed or are missed
  * @param seal that of the newest snapshot that an audit could read
+ * @param copy absent if the stack has no replica
  */
 record AuditRecord(
     Instant finishedAt,
@@ -29,7 +32,8 @@ record AuditRecord(
     List<Loss> losses,
     List<String> problems,
     List<AuditedSpareKey> spareKeys,
-    Optional<SealEntries> seal) {
+    Optional<SealEntries> seal,
+    Optional<ReplicaCopy> copy) {
 
   /**
    * A snapshot that an audit has seen.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 
 /**
@@ -13,16 +14,13 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
  * @param keys the keys of all records, oldest first
  */
 record AuditRecords(SnapshotCatalog catalog, List<String> keys) {
-  /** With 100,000 snapshots, a record has about 15 MB. */
-  private static final int MAX_BYTES = 64 << 20;
-
   /** Returns the record of the last audit; empty if there was none. */
   Optional<AuditRecord> readNewest() throws IOException, InterruptedException {
     if (keys.isEmpty() || keys.getLast().equals(mark())) {
       return Optional.empty();
     }
     String key = keys.getLast();
-    Optional<String> json = catalog.bucket().text(key, MAX_BYTES);
+    Optional<String> json = catalog.bucket().text(key, LastAudit.MAX_BYTES);
     return json.isPresent() ? Optional.of(AuditRecord.fromJson(key, json.get())) : Optional.empty();
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -119,7 +120,7 @@ final class ReadBack {
     } catch (IOException | RuntimeException failure) {
       if (clock.instant().isBefore(catalog.bucket().deadline())) {
         log.ifBug("Reading a snapshot failed unexpectedly", failure);
-        defect = Optional.of("The audit couldn't read the snapshot: " + Failures.message(failure));
+        defect = Optional.of(LastAudit.UNREADABLE + ": " + Failures.message(failure));
       } else if (keys.isEmpty()) {
         defect = Optional.of(TOO_SLOW);
       } else {
@@ -149,8 +150,12 @@ final class ReadBack {
             .toList();
     if (!defects.isEmpty()) {
       return Optional.of(
-          "The snapshot is damaged or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
-              .formatted(String.join("; ", defects), version.get().bucket(), name.key()));
+          "%s or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
+              .formatted(
+                  LastAudit.DAMAGED,
+                  String.join("; ", defects),
+                  version.get().bucket(),
+                  name.key()));
     }
     seals.put(name, seal.result());
     return version.get().replicationStatus().equals(Optional.of("FAILED"))

@@ -73,7 +73,7 @@ final class SnapshotLookupTest {
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
     assertThat(
-            new SnapshotPageReader(catalog, "prod")
+            new SnapshotPageReader(catalog, "prod", _ -> {})
                 .page(Optional.empty(), Optional.empty(), 3)
                 .entries())
         .extracting(entry -> entry.takenAt().toString())
@@ -175,7 +175,7 @@ final class SnapshotLookupTest {
   }
 
   private List<SnapshotPage.Entry> page() throws Exception {
-    return new SnapshotPageReader(catalog, "prod")
+    return new SnapshotPageReader(catalog, "prod", _ -> {})
         .page(Optional.empty(), Optional.empty(), 20)
         .entries();
   }

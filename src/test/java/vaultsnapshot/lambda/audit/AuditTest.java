@@ -8,14 +8,19 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotPageReader;
 import vaultsnapshot.core.catalog.Tier;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.FakeBucket;
@@ -35,6 +40,7 @@ final class AuditTest {
   private static final Instant DEADLINE = Instant.parse("2100-01-01T00:00:00Z");
 
   @AutoClose private final FakeBucket bucket = new FakeBucket();
+  private Optional<String> replica = Optional.empty();
   private StorageSettings settings = FakeBucket.SETTINGS;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final StoredSnapshots snapshots = new StoredSnapshots(bucket);
@@ -380,6 +386,62 @@ final class AuditTest {
         .endsWith("--key 'prod/$(date)' --upload-id 'upload-of-prod/$(date)'");
   }
 
+  /** The snapshot of 05:00 is the newest one that has had six hours. */
+  @ParameterizedTest
+  @CsvSource({
+    "COMPLETED, ''",
+    "COMPLETE, ''",
+    "PENDING, waited more than 6 hours",
+    "FAILED, fails to copy"
+  })
+  void snapshotMustBeCopiedAfterSomeHours(String status, String problem) throws Exception {
+    replica = Optional.of("arn:aws:s3:::replica");
+    bucket.header(snapshot("20261104T050000Z"), "x-amz-replication-status", status);
+    bucket.header(snapshot(NEWEST), "x-amz-replication-status", "PENDING");
+    assertThat(copyProblems(NOW))
+        .hasSize(problem.isEmpty() ? 0 : 1)
+        .allMatch(text -> text.contains(problem));
+  }
+
+  @Test
+  void onlySnapshotsAfterReplicationWasTurnedOnNeedACopy() throws Exception {
+    replica = Optional.of("arn:aws:s3:::replica");
+    assertThat(copyProblems(NOW)).isEmpty();
+    assertThat(copyProblems(NOW.plus(Duration.ofHours(8)))).isEmpty();
+
+    snapshots.add(NOW.plus(Duration.ofHours(9)));
+    assertThat(copyProblems(NOW.plus(Duration.ofHours(10)))).as("it still has time").isEmpty();
+    assertThat(copyProblems(NOW.plus(Duration.ofHours(16))))
+        .singleElement()
+        .asString()
+        .contains("no longer copies snapshots to arn:aws:s3:::replica");
+
+    replica = Optional.of("arn:aws:s3:::another");
+    assertThat(copyProblems(NOW.plus(Duration.ofHours(17)))).isEmpty();
+  }
+
+  private List<String> copyProblems(Instant now) throws Exception {
+    return audit(now).problems().stream()
+        .filter(problem -> problem.subject().equals("replica"))
+        .map(Problem::message)
+        .toList();
+  }
+
+  @Test
+  void listDoesNotCallADamagedSnapshotVerified() throws Exception {
+    damage(NEWEST);
+    audit();
+    List<String> notes = new ArrayList<>();
+    SnapshotPageReader reader = new SnapshotPageReader(bucket.catalog(), "prod", notes::add);
+    assertThat(reader.page(Optional.empty(), Optional.empty(), 2).entries())
+        .extracting(entry -> entry.unverifiedReason().orElse("verified"))
+        .containsExactly("damaged, says the audit", "verified");
+
+    bucket.refusing(1, "GET prod/audit/.*", 403, "AccessDenied");
+    reader.page(Optional.empty(), Optional.empty(), 2);
+    assertThat(notes).singleElement().asString().contains("The last audit can't be read");
+  }
+
   private void damage(String stamp) {
     byte[] bytes = bucket.content(snapshot(stamp));
     bytes[bytes.length / 2] ^= 1;
@@ -399,6 +461,7 @@ final class AuditTest {
   private Audit auditAt(InstantSource clock) {
     return new Audit(
         new SnapshotCatalog(bucket.bucket(settings)).until(DEADLINE),
+        replica,
         Log.to(new PrintStream(log, true, UTF_8), () -> NOW),
         clock);
   }

@@ -38,7 +38,8 @@ public final class DailyAudit {
             .toList();
     previous =
         Optional.of(
-            new AuditRecord(now, snapshots, losses, List.of(), List.of(), Optional.empty()));
+            new AuditRecord(
+                now, snapshots, losses, List.of(), List.of(), Optional.empty(), Optional.empty()));
     return problems.ids();
   }
 }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,7 +92,7 @@ final class SpareKeyCheckTest {
     Instant now = START.plus(Duration.ofDays(day++));
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
     SnapshotCatalog catalog = bucket.catalog().until(Instant.parse("2100-01-01T00:00:00Z"));
-    return new Audit(catalog, log, () -> now)
+    return new Audit(catalog, Optional.empty(), log, () -> now)
         .run().problems().stream()
             .filter(problem -> problem.subject().contains("spare-keys/"))
             .map(AuditReport.Problem::message)

@@ -44,6 +44,7 @@ final class BucketPolicyTest {
       strings = {
         "s3:DeleteObject",
         "s3:DeleteObjectVersion",
+        "s3:ReplicateDelete",
         "s3:BypassGovernanceRetention",
         "s3:PutObjectTagging",
         "s3:PutLifecycleConfiguration",
@@ -56,6 +57,22 @@ final class BucketPolicyTest {
     assertThat(allows(request(ACCOUNT + "root", action, resource))).isTrue();
     assertThat(allows(request(STACK.arn("SnapshotRole"), action, resource)))
         .isEqualTo(action.equals("s3:PutObjectTagging"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kms:Decrypt", "kms:GenerateDataKey"})
+  void replicationUsesTheKeyOnlyThroughS3(String action) {
+    Stack stack =
+        ExampleStack.with(
+            Map.of(
+                "ReplicaBucketArn",
+                "arn:aws:s3:::replica",
+                "ReplicaKeyArn",
+                "arn:aws:kms:eu-west-1:123456789012:key/replica"));
+    Policies role = Policies.of(stack, "ReplicationRole");
+    AccessRequest use = AccessRequest.of(action, stack.arn("Key"));
+    assertThat(role.allow(use)).isFalse();
+    assertThat(role.allow(use.with("kms:ViaService", "s3.eu-central-1.amazonaws.com"))).isTrue();
   }
 
   @Test

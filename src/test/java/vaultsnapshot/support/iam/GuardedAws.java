@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import okio.Buffer;
 import vaultsnapshot.core.s3.FakeBucket;
@@ -12,10 +13,7 @@ import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 
-/**
- * A proxy in front of the local S3 and Secrets Manager. It refuses what a role's policies don't
- * allow.
- */
+/** A proxy in front of LocalStack. It refuses what a role's policies don't allow. */
 public final class GuardedAws implements AutoCloseable {
   private final LocalAws aws;
   private final FaultProxy proxy;
@@ -38,7 +36,32 @@ public final class GuardedAws implements AutoCloseable {
     proxy.fault(
         Integer.MAX_VALUE,
         request -> !isAllowed(request, permissions, policies),
-        _ -> FakeBucket.error(403, "AccessDenied"));
+        GuardedAws::denial);
+  }
+
+  /** CloudWatch's client can't read an error in XML. */
+  private static MockResponse denial(RecordedRequest request) {
+    return request.getHeaders().get("smithy-protocol") == null
+        ? FakeBucket.error(403, "AccessDenied")
+        : new MockResponse.Builder().code(403).build();
+  }
+
+  /** Returns the proxy, for its address and for more faults. */
+  public FaultProxy proxy() {
+    return proxy;
+  }
+
+  /** Gives all objects this replication status. LocalStack reports none. */
+  public void reportReplication(String status) {
+    proxy.fault(
+        Integer.MAX_VALUE,
+        request -> request.getMethod().equals("HEAD"),
+        request ->
+            proxy
+                .forward(request)
+                .newBuilder()
+                .setHeader("x-amz-replication-status", status)
+                .build());
   }
 
   /** Returns options that send all of a function's AWS requests through this proxy. */
@@ -56,7 +79,7 @@ public final class GuardedAws implements AutoCloseable {
   public void backdateListings() {
     proxy.fault(
         Integer.MAX_VALUE,
-        request -> request.getTarget().contains("list-type"),
+        request -> request.getTarget().matches(".*[?&](list-type|versions).*"),
         request -> {
           Buffer listing = new Buffer();
           proxy.forward(request).getBody().writeTo(listing);
@@ -65,7 +88,7 @@ public final class GuardedAws implements AutoCloseable {
               listing
                   .readUtf8()
                   .replaceAll(
-                      "(<Key>[^<]*(\\d{4})(..)(..T..)(..)(..)Z.*?<LastModified>)[^<]*",
+                      "(?<!<DeleteMarker>)(<Key>[^<]*(\\d{4})(..)(..T..)(..)(..)Z.*?<LastModified>)[^<]*",
                       "$1$2-$3-$4:$5:$6Z"));
         });
   }

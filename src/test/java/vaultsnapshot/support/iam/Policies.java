@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.template.Stack;
 
 /**
@@ -38,6 +39,21 @@ public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
     return new Policies(
         Stream.concat(inline, attached).flatMap(Policies::statements).toList(),
         statements(stack.properties("BucketPolicy")).toList());
+  }
+
+  /** Returns the policies of a user who has this policy document. */
+  public static Policies ofDocument(String json) {
+    JsonObject policy = Json.of("PolicyDocument", Json.object(json).orElseThrow());
+    return new Policies(statements(policy).toList(), List.of());
+  }
+
+  /** Returns the policies of a user who may do everything but these actions. */
+  public static Policies allBut(String... denied) {
+    return new Policies(
+        List.of(
+            Json.of("Effect", "Allow", "Action", "*", "Resource", "*"),
+            Json.of("Effect", "Deny", "Action", List.of(denied), "Resource", "*")),
+        List.of());
   }
 
   /** Returns whether a statement allows the request and none denies it. */

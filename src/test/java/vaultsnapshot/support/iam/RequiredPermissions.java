@@ -12,12 +12,12 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.fakes.FakeVault;
 
 /**
- * Finds the permissions that S3 and Secrets Manager require for an HTTP request.
+ * Finds the permissions that AWS requires for an HTTP request.
  *
  * <p>The S3 user guide lists them under 'Required permissions for Amazon S3 API operations' and
  * 'Using server-side encryption with AWS KMS keys'.
  *
- * @param region the Region of both services
+ * @param region the Region of all services
  * @param key the ARN of the KMS key that encrypts the bucket and the secret
  */
 record RequiredPermissions(String region, String key) {
@@ -30,13 +30,47 @@ record RequiredPermissions(String region, String key) {
           "lifecycle", "s3:GetLifecycleConfiguration",
           "policy", "s3:GetBucketPolicy",
           "encryption", "s3:GetEncryptionConfiguration",
+          "versions", "s3:ListBucketVersions",
           "uploads", "s3:ListBucketMultipartUploads");
 
   List<AccessRequest> of(RecordedRequest request) {
     String body = FakeVault.body(request);
-    return request.getHeaders().get("X-Amz-Target") == null
-        ? ofS3(request, body)
-        : ofSecretsManager(body);
+    String signature = Objects.requireNonNull(request.getHeaders().get("Authorization"));
+    String service = signature.replaceFirst(".*/([^/]+)/aws4_request.*", "$1");
+    return switch (service) {
+      case "s3" -> ofS3(request, body);
+      case "secretsmanager" -> ofSecretsManager(body);
+      case "cloudformation" -> ofCloudFormation(body);
+      case "monitoring" -> List.of(ofCloudWatch(request, body));
+      case "events" -> {
+        String target = Objects.requireNonNull(request.getHeaders().get("X-Amz-Target"));
+        yield List.of(AccessRequest.of(target.replace("AWSEvents.", "events:"), "*"));
+      }
+      case "sns" -> List.of(AccessRequest.of("sns:" + action(body), "*"));
+      case "lambda" -> List.of(AccessRequest.of("lambda:InvokeFunction", "*"));
+      default -> throw new AssertionError("Unknown service " + service);
+    };
+  }
+
+  /** The API reference of DescribeStacks demands ListStacks too, if the request names no stack. */
+  private static List<AccessRequest> ofCloudFormation(String body) {
+    AccessRequest call = AccessRequest.of("cloudformation:" + action(body), "*");
+    return body.contains("StackName=")
+        ? List.of(call)
+        : List.of(call, AccessRequest.of("cloudformation:ListStacks", "*"));
+  }
+
+  private static String action(String form) {
+    return form.replaceFirst(".*Action=(\\w+).*", "$1");
+  }
+
+  /** The body is CBOR, in which texts stay readable. */
+  private static AccessRequest ofCloudWatch(RecordedRequest request, String body) {
+    AccessRequest call =
+        AccessRequest.of("cloudwatch:" + request.getUrl().pathSegments().getLast(), "*");
+    return body.contains("VaultSnapshot")
+        ? call.with("cloudwatch:namespace", "VaultSnapshot")
+        : call;
   }
 
   private List<AccessRequest> ofSecretsManager(String body) {

@@ -1,0 +1,74 @@
+package vaultsnapshot.cli.stack;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import vaultsnapshot.cli.backups.BackupOptions;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackBackup;
+
+/** Lets the deployed function take a backup. */
+@Command(
+    name = "backup",
+    mixinStandardHelpOptions = true,
+    header = "Let the deployed function take a backup now.",
+    description =
+        "The command waits for the result. On a new stack, it then runs the first audit, so that the alarms end.")
+public final class BackupCommand implements Callable<Integer> {
+  private final CommandContext context;
+
+  @Mixin private final BackupOptions options = new BackupOptions();
+
+  @Mixin private final StackOptions stackOptions = new StackOptions();
+
+  public BackupCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    String label = options.label();
+    BackupStack stack = findStack();
+    context.note(
+        "Backing up %s with the stack %s in %s."
+            .formatted(stack.cluster(), stack.name(), stack.account().region()));
+    StackBackup backup = new StackBackup(stack);
+    Receipt receipt = backup.take(label);
+    context.print(options.describe(receipt));
+    if (backup.needsFirstAudit(receipt, context.clock().instant())) {
+      audit(backup);
+    }
+    return ExitCode.SUCCESS;
+  }
+
+  private BackupStack findStack() throws IOException {
+    if (stackOptions.namesAStack()) {
+      return stackOptions.find(context).stack();
+    }
+    Optional<String> cluster = context.environment().text("CLUSTER_NAME");
+    return stackOptions.finder(context).find(cluster);
+  }
+
+  /** The exit code stays 0, or a script would repeat a backup that has succeeded. */
+  private void audit(StackBackup backup) {
+    context.note("The stack is new. Running the age check and the audit.");
+    try {
+      List<String> problems = backup.audit();
+      problems.forEach(problem -> context.note("The audit found: " + problem));
+      if (problems.isEmpty()) {
+        context.note("The audit passed. The alarms of the new stack end within an hour.");
+      }
+    } catch (ExplainedException failure) {
+      context.note(
+          "Warning: The backup is stored, but alarms can stay on until the daily audit. "
+              + failure.getMessage());
+    }
+  }
+}

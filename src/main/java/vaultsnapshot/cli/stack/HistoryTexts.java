@@ -1,0 +1,125 @@
+package vaultsnapshot.cli.stack;
+
+import com.google.gson.JsonObject;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.stack.status.Gap;
+import vaultsnapshot.stack.status.History;
+import vaultsnapshot.stack.status.History.Day;
+import vaultsnapshot.stack.status.History.Result;
+
+/** The calendar, the gaps and the JSON of {@code status --since}. */
+final class HistoryTexts {
+  private static final String DAY_NUMBERS = "1   5    10   15   20   25   30";
+  private static final String LEGEND =
+      "o good   X overdue or failed   ? no data   . no restore test";
+  private static final String ROW = "%-9s%-15s%s";
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm").withZone(ZoneOffset.UTC);
+
+  private HistoryTexts() {}
+
+  static String calendars(List<History> histories) {
+    List<String> parts = new ArrayList<>();
+    for (History history : histories) {
+      parts.add(
+          "%s, from %s to %s in UTC, with MaxAgeHours=%s"
+              .formatted(
+                  Printable.line(history.cluster()),
+                  history.days().getFirst().date(),
+                  history.days().getLast().date(),
+                  history.maxAgeHours()));
+      parts.add(ROW.formatted("", "", DAY_NUMBERS) + "\n" + months(history.days()));
+      parts.add(LEGEND);
+      parts.add(gaps(history));
+    }
+    return String.join("\n\n", parts);
+  }
+
+  private static String months(List<Day> days) {
+    Map<YearMonth, List<Day>> months = new TreeMap<>();
+    for (Day day : days) {
+      months.computeIfAbsent(YearMonth.from(day.date()), _ -> new ArrayList<>()).add(day);
+    }
+    List<String> blocks = new ArrayList<>();
+    months.forEach((month, its) ->
+        blocks.add(
+            String.join(
+                "\n",
+                ROW.formatted(month, "backups", signs(its, Day::backups, '?')),
+                ROW.formatted("", "audits", signs(its, Day::audits, '?')),
+                ROW.formatted("", "restore tests", signs(its, Day::restoreTests, '.')))));
+    return String.join("\n\n", blocks);
+  }
+
+  private static String signs(List<Day> days, Function<Day, Result> row, char noData) {
+    StringBuilder signs = new StringBuilder(" ".repeat(days.getFirst().date().getDayOfMonth() - 1));
+    for (Day day : days) {
+      signs.append(
+          switch (row.apply(day)) {
+            case GOOD -> 'o';
+            case FAILED -> 'X';
+            case NO_DATA -> noData;
+          });
+    }
+    return signs.toString();
+  }
+
+  private static String gaps(History history) {
+    if (history.gaps().isEmpty()) {
+      return history.hasNoGaps() ? "The backups have no gaps." : "There is no data yet.";
+    }
+    TextTable table = new TextTable().row("GAP", "FROM ABOUT", "TO ABOUT", "LENGTH");
+    for (Gap gap : history.gaps()) {
+      table.row(
+          RecordJson.label(gap.kind()).replace('-', ' '),
+          TIME.format(gap.from()),
+          TIME.format(gap.to()),
+          StatusTexts.length(Duration.between(gap.from(), gap.to())));
+    }
+    return table.text();
+  }
+
+  static String json(List<History> histories, List<ClusterStatus> unknown, boolean healthy) {
+    List<JsonObject> clusters = new ArrayList<>();
+    for (History history : histories) {
+      clusters.add(
+          Json.of(
+              "cluster", history.cluster(),
+              "healthy", history.hasNoGaps(),
+              "maxAgeHours", new BigDecimal(history.maxAgeHours()),
+              "gaps", history.gaps().stream().map(RecordJson::tree).toList(),
+              "days", history.days().stream().map(HistoryTexts::json).toList()));
+    }
+    for (ClusterStatus status : unknown) {
+      clusters.add(
+          Json.of(
+              "cluster", status.cluster(),
+              "healthy", false,
+              "problems", status.problems().stream().map(RecordJson::tree).toList()));
+    }
+    return RecordJson.print(Json.of("healthy", healthy, "clusters", clusters)).strip();
+  }
+
+  private static JsonObject json(Day day) {
+    return Json.of(
+        "date", day.date().toString(),
+        "backups", RecordJson.label(day.backups()),
+        "audits", RecordJson.label(day.audits()),
+        "restoreTests", RecordJson.label(day.restoreTests()));
+  }
+}

@@ -1,0 +1,146 @@
+package vaultsnapshot.cli.stack;
+
+import java.io.IOException;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackFinder;
+import vaultsnapshot.stack.status.ClusterMetrics;
+import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.stack.status.History;
+import vaultsnapshot.stack.status.StackSearch;
+import vaultsnapshot.stack.status.StatusReader;
+
+/** Shows whether the backups of all clusters are healthy, or their history. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    header = "Show whether the backups of all clusters are healthy.",
+    description =
+        "The command only reads, and needs neither Vault nor keys. The exit code is 1 if a cluster isn't healthy, or if something about it is unknown. With --since, it is 1 if backups have a gap.")
+public final class StatusCommand implements Callable<Integer> {
+  private final CommandContext context;
+
+  @Option(
+      names = "--since",
+      paramLabel = "DAYS",
+      description = "Show the history of the last days, such as 90d, or since a UTC date.")
+  private Optional<String> since = Optional.empty();
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  public StatusCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    boolean healthy = since.isPresent() ? showHistory(firstDay(since.get())) : showStatus();
+    return healthy ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+  }
+
+  static ClusterStatus read(CommandContext context, BackupStack stack) throws InterruptedException {
+    boolean pathStyle = StorageSettings.readWithOptionalCluster(context.environment()).pathStyle();
+    return new StatusReader(stack, pathStyle, context.clock().instant()).read();
+  }
+
+  private boolean showStatus() throws IOException, InterruptedException {
+    StackSearch search = search();
+    List<ClusterStatus> clusters = new ArrayList<>();
+    for (BackupStack stack : search.stacks()) {
+      clusters.add(read(context, stack));
+    }
+    clusters.addAll(search.missing());
+    boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(ClusterStatus::isHealthy);
+    if (json) {
+      context.print(StatusTexts.json(clusters, healthy));
+    } else if (!clusters.isEmpty()) {
+      context.print(StatusTexts.table(clusters, context.clock().instant()));
+      if (!healthy) {
+        context.print("\n" + StatusTexts.problems(clusters));
+      }
+    }
+    return healthy;
+  }
+
+  private boolean showHistory(LocalDate first) throws IOException {
+    StackSearch search = search();
+    List<ClusterStatus> unknown = new ArrayList<>(search.missing());
+    List<History> histories = new ArrayList<>();
+    for (BackupStack stack : search.stacks()) {
+      try {
+        histories.add(History.read(stack, first, context.clock().instant()));
+      } catch (ExplainedException failure) {
+        unknown.add(
+            ClusterStatus.unknown(
+                stack.cluster(), stack.name(), stack.account().region(), failure));
+      }
+    }
+    boolean healthy =
+        unknown.isEmpty()
+            && !histories.isEmpty()
+            && histories.stream().allMatch(History::hasNoGaps);
+    if (json) {
+      context.print(HistoryTexts.json(histories, unknown, healthy));
+      return healthy;
+    }
+    if (!histories.isEmpty()) {
+      context.print(HistoryTexts.calendars(histories));
+    }
+    if (!unknown.isEmpty()) {
+      context.print("The history of these clusters is unknown:\n" + StatusTexts.problems(unknown));
+    }
+    return healthy;
+  }
+
+  private StackSearch search() throws IOException {
+    StackFinder finder = context.cluster().finder();
+    if (context.cluster().option().isPresent()) {
+      BackupStack stack = finder.find(context.cluster().option());
+      return new StackSearch(List.of(stack), List.of(), List.of(stack.account().region()));
+    }
+    StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
+    if (search.stacks().isEmpty() && search.missing().isEmpty()) {
+      context.note(
+          "No stack in %s backs up a cluster. Check the Region and your AWS profile."
+              .formatted(String.join(", ", search.regions())));
+    }
+    return search;
+  }
+
+  private LocalDate firstDay(String text) throws InvalidInputException {
+    LocalDate today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC);
+    LocalDate first;
+    try {
+      first =
+          text.matches("\\d{1,6}d")
+              ? today.minusDays(Integer.parseInt(text.replace("d", "")))
+              : LocalDate.parse(text);
+    } catch (DateTimeParseException unknownForm) {
+      throw new InvalidInputException(
+          "--since", "needs days such as 90d, or a date such as 2026-11-22");
+    }
+    // CloudWatch has already deleted a part of the day before.
+    int maxDays = ClusterMetrics.KEPT_DAYS - 1;
+    if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {
+      throw new InvalidInputException(
+          "--since",
+          "must be within the last %d days, because CloudWatch keeps no older metrics"
+              .formatted(maxDays));
+    }
+    return first;
+  }
+}

@@ -1,0 +1,96 @@
+package vaultsnapshot.cli.stack;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.stack.status.Health;
+import vaultsnapshot.stack.status.Problem;
+
+/** The table, the problems and the JSON of {@code status}. */
+final class StatusTexts {
+  private StatusTexts() {}
+
+  static String table(List<ClusterStatus> clusters, Instant now) {
+    TextTable table =
+        new TextTable()
+            .row(
+                "CLUSTER",
+                "LAST BACKUP",
+                "SCHEDULE",
+                "LAST AUDIT",
+                "COPY",
+                "RESTORE TEST",
+                "ALARMS");
+    for (ClusterStatus status : clusters) {
+      List<String> cells = new ArrayList<>(List.of(title(status, clusters)));
+      status.columns().forEach(column -> cells.add(cell(column, now)));
+      table.row(cells.toArray(String[]::new));
+    }
+    return table.text();
+  }
+
+  static String problems(List<ClusterStatus> clusters) {
+    List<String> lines = new ArrayList<>();
+    for (ClusterStatus status : clusters) {
+      for (Problem problem : status.problems()) {
+        lines.add(Printable.line(title(status, clusters) + ": " + problem.message()));
+      }
+    }
+    return String.join("\n", lines);
+  }
+
+  /** Two stacks can have the same ClusterName. */
+  private static String title(ClusterStatus status, List<ClusterStatus> all) {
+    long namesakes = all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
+    return namesakes == 1
+        ? status.cluster()
+        : "%s (%s, %s)".formatted(status.cluster(), status.stack(), status.region());
+  }
+
+  private static String cell(Health health, Instant now) {
+    if (health.time().isEmpty()) {
+      return health.state();
+    }
+    String ago = length(Duration.between(health.time().get(), now)) + " ago";
+    return health.state().equals(Health.OK) ? ago : health.state() + ", " + ago;
+  }
+
+  static String length(Duration time) {
+    if (time.toHours() < 2) {
+      // This machine's clock can be behind AWS's.
+      return Math.max(0, time.toMinutes()) + " min";
+    }
+    return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
+  }
+
+  static String json(List<ClusterStatus> clusters, boolean healthy) {
+    List<JsonObject> all = new ArrayList<>();
+    for (ClusterStatus status : clusters) {
+      all.add(
+          Json.of(
+              "cluster", status.cluster(),
+              "stack", status.stack(),
+              "region", status.region(),
+              "healthy", status.isHealthy(),
+              "lastBackup", json(status.lastBackup()),
+              "schedule", json(status.schedule()),
+              "lastAudit", json(status.lastAudit()),
+              "copy", json(status.copy()),
+              "restoreTest", json(status.restoreTest()),
+              "alarms", json(status.alarms()),
+              "problems", status.problems().stream().map(RecordJson::tree).toList()));
+    }
+    return RecordJson.print(Json.of("healthy", healthy, "clusters", all)).strip();
+  }
+
+  private static JsonObject json(Health health) {
+    return Json.of("state", health.state(), "time", health.time().map(Instant::toString));
+  }
+}

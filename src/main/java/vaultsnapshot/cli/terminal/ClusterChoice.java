@@ -1,0 +1,103 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackFinder;
+
+/**
+ * The option {@code --cluster}, and the stack that gives a command its bucket. The stack is asked
+ * only if SNAPSHOT_BUCKET isn't set, because CloudFormation can be down in an outage. It never
+ * gives the address of a Vault.
+ */
+public final class ClusterChoice {
+  private static final String BUCKET = "SNAPSHOT_BUCKET";
+  private static final String CLUSTER = "CLUSTER_NAME";
+
+  private final Optional<Path> samConfig;
+  private Optional<BackupStack> stack = Optional.empty();
+
+  @Option(names = "--cluster", paramLabel = "NAME", description = "Use the stack of this cluster.")
+  private Optional<String> option = Optional.empty();
+
+  /**
+   * @param samConfig where to look for the stacks' names. The file needn't exist
+   */
+  public ClusterChoice(Optional<Path> samConfig) {
+    this.samConfig = samConfig;
+  }
+
+  /** Returns the value of {@code --cluster}. */
+  public Optional<String> option() {
+    return option;
+  }
+
+  public StackFinder finder() throws IOException {
+    return samConfig.isPresent() ? StackFinder.of(samConfig.get()) : new StackFinder(List.of());
+  }
+
+  /** Finds the stack, unless the variables name a bucket. Asks CloudFormation only once. */
+  public void findBucket(CommandContext context) throws IOException {
+    Environment given = new Environment(context.variables(), new Problems());
+    Optional<String> variable = given.text(CLUSTER);
+    if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
+      throw new InvalidInputException(
+          "--cluster",
+          "differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET, or leave out --cluster"
+              .formatted(variable.get()));
+    }
+    if (stack.isPresent() || given.text(BUCKET).isPresent()) {
+      return;
+    }
+    try {
+      stack =
+          option.isPresent() ? Optional.of(finder().find(option)) : finder().inSamConfig(variable);
+    } catch (InvalidInputException wrong) {
+      throw wrong;
+    } catch (ExplainedException failure) {
+      throw new ExplainedException(
+          failure.getMessage()
+              + " To work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.",
+          failure);
+    }
+    if (stack.isPresent() && option.isEmpty()) {
+      context.note(
+          "Reading the snapshots of %s, from the stack %s."
+              .formatted(stack.get().cluster(), stack.get().name()));
+    }
+  }
+
+  /** Adds the bucket and the cluster that {@link #findBucket} has found. */
+  public Map<String, String> forReading(Map<String, String> variables) {
+    Map<String, String> all = new HashMap<>(variables);
+    option.ifPresent(name -> all.put(CLUSTER, name));
+    if (stack.isPresent()) {
+      all.put(BUCKET, stack.get().bucket());
+      all.put(CLUSTER, stack.get().cluster());
+    }
+    return all;
+  }
+
+  /**
+   * Adds them only if the user has named the cluster. VAULT_ADDR can be any Vault, and staging's
+   * data must not become production's newest snapshot just because of the current folder.
+   */
+  Map<String, String> forWriting(Map<String, String> variables) {
+    return option.isPresent() ? forReading(variables) : variables;
+  }
+
+  /** Returns the Region and profile of a stack's bucket. For other buckets, the shell's apply. */
+  public Optional<AwsAccount> accountOf(String bucket) {
+    return stack.filter(found -> found.bucket().equals(bucket)).map(BackupStack::account);
+  }
+}

@@ -1,0 +1,73 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+
+/**
+ * What the newest audit found. This is the part of its record that the commands read.
+ *
+ * @param problems each with its subject and its remedy
+ * @param copy absent if the stack had no replica, or if the audit function is an older version
+ */
+public record LastAudit(
+    Instant finishedAt,
+    List<Reading> snapshots,
+    List<String> problems,
+    Optional<ReplicaCopy> copy) {
+  /** With 100,000 snapshots, a record has about 15 MB. */
+  public static final int MAX_BYTES = 64 << 20;
+
+  /** A defect begins with this if the bytes are wrong. Stored records contain it, so keep it. */
+  public static final String DAMAGED = "The snapshot is damaged";
+
+  /** A defect begins with this if S3 didn't deliver the bytes. Keep it too. */
+  public static final String UNREADABLE = "The audit couldn't read the snapshot";
+
+  /**
+   * What the audits know about a snapshot.
+   *
+   * @param storedAt changes if something replaces the object
+   */
+  public record Reading(String key, Instant storedAt, Optional<String> defect) {}
+
+  /** Returns nothing if no audit has stored a record. */
+  public static Optional<LastAudit> read(SnapshotCatalog catalog, SnapshotListing folder)
+      throws IOException, InterruptedException {
+    List<String> keys = folder.auditRecords();
+    // The object with the earliest time only marks that the folder has had records.
+    if (keys.isEmpty() || keys.getLast().equals(catalog.auditRecordKey(Instant.EPOCH))) {
+      return Optional.empty();
+    }
+    String key = keys.getLast();
+    String text = catalog.bucket().text(key, MAX_BYTES).orElse("");
+    try {
+      return Optional.of(RecordJson.read(Json.object(text).orElseThrow(), LastAudit.class));
+    } catch (RuntimeException unreadable) { // Each type has its own exception.
+      throw new ExplainedException(
+          "The audit's record %s is damaged. The next audit writes a new one.".formatted(key),
+          unreadable);
+    }
+  }
+
+  /** Returns in a few words why the audit doesn't trust this snapshot, if it doesn't. */
+  Optional<String> objectionTo(ListedSnapshot listed) {
+    for (Reading reading : snapshots) {
+      if (reading.key().equals(listed.name().key())
+          && reading.storedAt().equals(listed.storedAt())) {
+        String defect = reading.defect().orElse("");
+        if (defect.startsWith(DAMAGED)) {
+          return Optional.of("damaged, says the audit");
+        }
+        if (defect.startsWith(UNREADABLE)) {
+          return Optional.of("the audit couldn't read it");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,98 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.s3.BucketObject;
+
+/**
+ * Whether S3 still copies new snapshots to the replica bucket.
+ *
+ * @param replica the ARN of that bucket
+ * @param expectedSince a time at which replication was already turned on. S3 doesn't copy the
+ *     snapshots from before
+ */
+public record ReplicaCopy(String replica, Instant expectedSince, State state) {
+  /** S3 copies most objects within 15 minutes, but large ones can take hours. */
+  private static final Duration MAX_DELAY = Duration.ofHours(6);
+
+  public enum State {
+    OK,
+    /** No snapshot has been copied yet, and none is late. */
+    WAITING,
+    /** S3 gives no status if no rule applies to the object. */
+    STOPPED,
+    /** While the replica bucket is unavailable, the status stays PENDING. */
+    STUCK,
+    FAILED
+  }
+
+  /** Asks S3 about the newest snapshot that has had enough time to be copied. */
+  public static ReplicaCopy check(
+      SnapshotCatalog catalog,
+      SnapshotListing folder,
+      String replica,
+      Instant expectedSince,
+      Instant now)
+      throws IOException, InterruptedException {
+    return new ReplicaCopy(replica, expectedSince, findState(catalog, folder, expectedSince, now));
+  }
+
+  private static State findState(
+      SnapshotCatalog catalog, SnapshotListing folder, Instant expectedSince, Instant now)
+      throws IOException, InterruptedException {
+    Optional<ListedSnapshot> due =
+        folder.snapshots().stream()
+            .filter(listed -> !listed.storedAt().plus(MAX_DELAY).isAfter(now))
+            .findFirst();
+    if (due.isPresent()) {
+      State state = stateOf(catalog, due.get());
+      if (state != State.STOPPED || !due.get().storedAt().isBefore(expectedSince)) {
+        return state;
+      }
+    }
+    if (folder.snapshots().isEmpty()) {
+      return State.WAITING;
+    }
+    State newest = stateOf(catalog, folder.snapshots().getFirst());
+    return newest == State.OK || newest == State.FAILED ? newest : State.WAITING;
+  }
+
+  private static State stateOf(SnapshotCatalog catalog, ListedSnapshot listed)
+      throws IOException, InterruptedException {
+    return switch (catalog
+        .find(listed.name())
+        .flatMap(BucketObject::replicationStatus)
+        .orElse("")) {
+      // S3's API reference has both spellings.
+      case "COMPLETED", "COMPLETE" -> State.OK;
+      case "PENDING" -> State.STUCK;
+      case "FAILED" -> State.FAILED;
+      default -> State.STOPPED;
+    };
+  }
+
+  /** Returns what is wrong and how to fix it. The text stays the same while the problem lasts. */
+  public Optional<String> problem() {
+    String batch =
+        " Then copy the missing snapshots with S3 Batch Replication (docs/configuration.md).";
+    return switch (state) {
+      case OK, WAITING -> Optional.empty();
+      case STOPPED ->
+          Optional.of(
+              "S3 no longer copies snapshots to %s. Enable the bucket's replication rule, or create it again."
+                      .formatted(replica)
+                  + batch);
+      case STUCK ->
+          Optional.of(
+              "A snapshot has waited more than %d hours for its copy to %s. Check that this bucket exists, and that its Region is available."
+                  .formatted(MAX_DELAY.toHours(), replica));
+      case FAILED ->
+          Optional.of(
+              "S3 fails to copy snapshots to %s. Check this bucket's policy, its versioning and its KMS key."
+                      .formatted(replica)
+                  + batch);
+    };
+  }
+}

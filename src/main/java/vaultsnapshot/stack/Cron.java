@@ -1,0 +1,116 @@
+package vaultsnapshot.stack;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The times that a cron expression of EventBridge selects.
+ *
+ * @param weekdays from 1 for Sunday to 7
+ */
+record Cron(
+    SortedSet<Integer> minutes,
+    SortedSet<Integer> hours,
+    Set<Integer> days,
+    Set<Integer> months,
+    Set<Integer> weekdays) {
+  private static final List<String> MONTHS =
+      List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
+  private static final List<String> WEEKDAYS =
+      List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
+
+  /** A value or a range, and optionally a step. */
+  private static final Pattern PART = Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
+
+  /** Any two years contain each kind of interval, apart from those around a leap day. */
+  private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
+
+  /** Returns nothing for single years, and for days such as "the last Friday" (L, W and #). */
+  static Optional<Cron> parse(String text) {
+    List<String> fields = List.of(text.toUpperCase(Locale.ROOT).split(" ", -1));
+    if (fields.size() != 6 || !fields.get(5).equals("*")) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new Cron(
+              values(fields.get(0), 0, 59, List.of()),
+              values(fields.get(1), 0, 23, List.of()),
+              values(fields.get(2), 1, 31, List.of()),
+              values(fields.get(3), 1, 12, MONTHS),
+              values(fields.get(4), 1, 7, WEEKDAYS)));
+    } catch (IllegalArgumentException unknownForm) {
+      return Optional.empty();
+    }
+  }
+
+  private static SortedSet<Integer> values(String field, int min, int max, List<String> names) {
+    SortedSet<Integer> values = new TreeSet<>();
+    int count = max - min + 1;
+    for (String part : field.replaceAll("[*?]", min + "-" + max).split(",", -1)) {
+      Matcher range = PART.matcher(part);
+      if (!range.matches()) {
+        throw new IllegalArgumentException(part);
+      }
+      int first = number(range.group(1), names);
+      int step = range.group(3) == null ? 1 : Integer.parseInt(range.group(3));
+      int last = range.group(3) == null ? first : max;
+      if (range.group(2) != null) {
+        last = number(range.group(2), names);
+      }
+      // A range such as 22-2 continues at the field's beginning.
+      int length = Math.floorMod(last - first, count);
+      for (int offset = 0; offset <= length; offset += step) {
+        values.add(min + Math.floorMod(first - min + offset, count));
+      }
+    }
+    return values;
+  }
+
+  private static int number(String text, List<String> names) {
+    return names.contains(text) ? names.indexOf(text) + 1 : Integer.parseInt(text);
+  }
+
+  /** Returns nothing if the expression selects less than two times in two years. */
+  Optional<Duration> longestInterval() {
+    List<Instant> runs = new ArrayList<>();
+    for (LocalDate day : FIRST_DAY.datesUntil(FIRST_DAY.plusYears(2)).toList()) {
+      if (selects(day)) {
+        runs.addAll(runsOn(day));
+      }
+    }
+    return IntStream.range(1, runs.size())
+        .mapToObj(i -> Duration.between(runs.get(i - 1), runs.get(i)))
+        .max(Comparator.naturalOrder());
+  }
+
+  private boolean selects(LocalDate day) {
+    int weekday = day.getDayOfWeek().getValue() % 7 + 1;
+    return days.contains(day.getDayOfMonth())
+        && months.contains(day.getMonthValue())
+        && weekdays.contains(weekday);
+  }
+
+  private List<Instant> runsOn(LocalDate day) {
+    List<Instant> runs = new ArrayList<>();
+    for (int hour : hours) {
+      for (int minute : minutes) {
+        runs.add(day.atTime(hour, minute).toInstant(ZoneOffset.UTC));
+      }
+    }
+    return runs;
+  }
+}

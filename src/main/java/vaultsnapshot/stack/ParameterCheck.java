@@ -1,0 +1,78 @@
+package vaultsnapshot.stack;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Result;
+
+/** Finds parameters of a stack that don't do what their owner expects. */
+record ParameterCheck(BackupStack stack) {
+  /** Reports each deployed value that a new stack from samconfig.toml wouldn't have. */
+  List<Finding> compareWith(SamConfig config) {
+    Map<String, String> wanted;
+    try {
+      if (!config.isUsed()) {
+        // The parameters come from somewhere else, such as SAM's command line.
+        return List.of();
+      }
+      wanted = config.parameters();
+    } catch (InvalidInputException unreadable) {
+      return List.of(
+          new Finding(Result.NOTE, "parameters", "Not compared. " + unreadable.getMessage()));
+    }
+    List<Finding> findings = new ArrayList<>();
+    for (String name : new TreeSet<>(stack.parameters().keySet())) {
+      String deployed = stack.parameter(name);
+      // SAM removes the backslash before a blank or a quote.
+      String value = wanted.getOrDefault(name, TemplateDefaults.of(name)).replace("\\", "");
+      if (deployed.equals(value)) {
+        continue;
+      }
+      String text =
+          wanted.containsKey(name)
+              ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy, or correct the file."
+                  .formatted(deployed, config.file(), value)
+              : "The stack has \"%s\", but %s doesn't set it. SAM keeps the value of a removed line. Add '%s=\"%s\"' for the default, or the stack's value, and run sam deploy."
+                  .formatted(deployed, config.file(), name, value);
+      findings.add(new Finding(Result.WARNING, name, text));
+    }
+    return findings;
+  }
+
+  /** Reports a schedule with which TooOldAlarm fires although each backup succeeds. */
+  List<Finding> checkSchedule() {
+    if (!stack.hasSchedule()) {
+      return List.of(
+          new Finding(
+              Result.NOTE,
+              "schedule",
+              "Schedule is none, so a schedule of your own must start the backups."));
+    }
+    Schedule schedule = new Schedule(stack.parameter("Schedule"));
+    Optional<Duration> interval = schedule.longestInterval();
+    if (interval.isEmpty()) {
+      return List.of(
+          new Finding(
+              Result.NOTE,
+              "schedule",
+              "This command can't calculate the times of %s. Make sure that they are at most MaxAgeHours apart."
+                  .formatted(schedule.expression())));
+    }
+    if (interval.get().compareTo(stack.maxAge()) <= 0) {
+      return List.of();
+    }
+    long hours = Math.ceilDiv(interval.get().toMinutes(), 60);
+    return List.of(
+        new Finding(
+            Result.WARNING,
+            "schedule",
+            "With %s, backups are up to %d hours apart, but MaxAgeHours is %s. So TooOldAlarm fires although backups work. Set MaxAgeHours=%d, or back up more often."
+                .formatted(
+                    schedule.expression(), hours, stack.parameter("MaxAgeHours"), hours + 2)));
+  }
+}

@@ -1,0 +1,81 @@
+package vaultsnapshot.stack;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.stack.DeployedFunction.Answer;
+
+/** Lets a stack's function take a backup. */
+public record StackBackup(BackupStack stack) {
+  /** Takes one backup, and returns its receipt. */
+  public Receipt take(String label) throws ExplainedException {
+    Answer answer;
+    try {
+      answer =
+          new DeployedFunction(stack.account(), stack.function()).invoke(Json.of("label", label));
+    } catch (ExplainedException failure) {
+      if (wasRefused(failure)) {
+        throw failure;
+      }
+      throw new ExplainedException(
+          failure.getMessage()
+              + " The backup may still be running, for up to 15 minutes. Before you start another, look for it with 'vault-snapshot list'.",
+          failure);
+    }
+    if (answer.failed()) {
+      throw new ExplainedException("The backup failed. " + answer.errorMessage());
+    }
+    try {
+      return Receipt.fromJson("The function's answer", answer.text());
+    } catch (InvalidInputException unreadable) {
+      throw new ExplainedException(unreadable.getMessage(), unreadable);
+    }
+  }
+
+  /** Returns whether it is certain that the function didn't start. */
+  private static boolean wasRefused(ExplainedException failure) {
+    return failure instanceof InvalidInputException
+        || (failure.getCause() instanceof AwsServiceException answer && answer.statusCode() < 500);
+  }
+
+  /**
+   * Returns whether alarms can be waiting for the first audit of a snapshot. The daily audit may
+   * not have run yet, or it has found an empty folder.
+   */
+  public boolean needsFirstAudit(Receipt receipt, Instant now) {
+    return receipt.previousKey().isEmpty()
+        || stack.createdAt().plus(Duration.ofDays(1)).isAfter(now);
+  }
+
+  /** Runs the age check and the audit, which report the alarms' metrics. Returns the problems. */
+  public List<String> audit() throws ExplainedException {
+    DeployedFunction function =
+        new DeployedFunction(
+            stack.account(), stack.resource("AWS::Lambda::Function", "AuditFunction"));
+    run(function, "age");
+    List<String> problems = new ArrayList<>();
+    for (JsonObject problem : Json.objects(run(function, "audit"), "problems")) {
+      problems.add(
+          Json.text(problem, "subject").orElse("")
+              + ": "
+              + Json.text(problem, "message").orElse(""));
+    }
+    return problems;
+  }
+
+  private static JsonObject run(DeployedFunction function, String action)
+      throws ExplainedException {
+    Answer answer = function.invoke(Json.of("action", action));
+    if (answer.failed()) {
+      throw new ExplainedException("The audit function failed. " + answer.errorMessage());
+    }
+    return answer.json();
+  }
+}

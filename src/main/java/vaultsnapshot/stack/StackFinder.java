@@ -1,0 +1,108 @@
+package vaultsnapshot.stack;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * Finds the stack of a cluster.
+ *
+ * @param clusters the environments of samconfig.toml that {@code setup} or a person has filled in
+ */
+public record StackFinder(List<SamConfig> clusters) {
+  /** Reads samconfig.toml, if this file exists. */
+  public static StackFinder of(Path file) throws IOException {
+    List<SamConfig> clusters = new ArrayList<>();
+    if (Files.exists(file)) {
+      for (SamConfig config : SamConfig.read(file).used()) {
+        if (config.stackName().isPresent()) {
+          clusters.add(config);
+        }
+      }
+    }
+    return new StackFinder(clusters);
+  }
+
+  /**
+   * Returns the stack that samconfig.toml has for this cluster, or for its only one. Sends no
+   * request if the file has none.
+   */
+  public Optional<BackupStack> inSamConfig(Optional<String> cluster) throws ExplainedException {
+    Optional<SamConfig> config = environmentOf(cluster);
+    if (config.isEmpty()) {
+      return Optional.empty();
+    }
+    BackupStack stack =
+        BackupStack.require(AwsAccount.of(config.get()), config.get().stackName().orElseThrow());
+    if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
+      throw new InvalidInputException(
+          config.get().file().toString(),
+          "has the stack %s for the cluster %s, but this stack backs up %s. Correct ClusterName or stack_name."
+              .formatted(stack.name(), cluster.get(), stack.cluster()));
+    }
+    return Optional.of(stack);
+  }
+
+  /** Returns the environment of this cluster, or the only environment. */
+  public Optional<SamConfig> environmentOf(Optional<String> cluster) throws InvalidInputException {
+    List<SamConfig> matching = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (SamConfig config : clusters) {
+      if (cluster.isEmpty() || cluster.get().equals(config.cluster())) {
+        matching.add(config);
+        names.add(cluster.isEmpty() ? config.cluster() : config.stackName().orElseThrow());
+      }
+    }
+    if (matching.size() > 1) {
+      throw ambiguous(cluster, names);
+    }
+    return matching.stream().findFirst();
+  }
+
+  /** Like {@link #inSamConfig}, but otherwise searches all stacks of the Region. */
+  public BackupStack find(Optional<String> cluster) throws ExplainedException {
+    Optional<BackupStack> configured = inSamConfig(cluster);
+    if (configured.isPresent()) {
+      return configured.get();
+    }
+    AwsAccount account = AwsAccount.ofShell(Optional.empty());
+    List<BackupStack> all = BackupStack.findAll(account);
+    List<BackupStack> matching =
+        all.stream()
+            .filter(stack -> cluster.isEmpty() || cluster.get().equals(stack.cluster()))
+            .toList();
+    if (matching.isEmpty()) {
+      String others = all.stream().map(BackupStack::cluster).collect(Collectors.joining(", "));
+      throw new InvalidInputException(
+          "Settings",
+          "No stack in %s backs up %s. Check the Region and your AWS profile.%s"
+              .formatted(
+                  account.region(),
+                  cluster.orElse("a cluster"),
+                  all.isEmpty() ? "" : " Its clusters are: " + others));
+    }
+    if (matching.size() > 1) {
+      throw ambiguous(
+          cluster,
+          matching.stream().map(one -> cluster.isEmpty() ? one.cluster() : one.name()).toList());
+    }
+    matching.getFirst().requireFunction();
+    return matching.getFirst();
+  }
+
+  private static InvalidInputException ambiguous(Optional<String> cluster, List<String> names) {
+    String list = names.stream().sorted().collect(Collectors.joining(", "));
+    return new InvalidInputException(
+        "Settings",
+        cluster.isEmpty()
+            ? "There are several clusters: %s. Choose one with --cluster NAME.".formatted(list)
+            : "Several stacks back up %s: %s. For check and backup, choose one with --stack-name. For other commands, set SNAPSHOT_BUCKET and CLUSTER_NAME."
+                .formatted(cluster.get(), list));
+  }
+}

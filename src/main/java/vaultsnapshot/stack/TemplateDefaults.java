@@ -1,0 +1,25 @@
+package vaultsnapshot.stack;
+
+import java.util.Map;
+
+/**
+ * The defaults of the parameters in template.yaml. The command also runs without that file, and
+ * asking CloudFormation for them would need another permission.
+ */
+final class TemplateDefaults {
+  private static final Map<String, String> NOT_EMPTY =
+      Map.of(
+          "Schedule", "rate(1 hour)",
+          "MaxAgeHours", "3",
+          "RetentionDays", "2,14,60,400",
+          "Staging", "stream",
+          "EncryptionKey", "create",
+          "ObjectLockMode", "none",
+          "ObjectLockDays", "9");
+
+  private TemplateDefaults() {}
+
+  static String of(String parameter) {
+    return NOT_EMPTY.getOrDefault(parameter, "");
+  }
+}

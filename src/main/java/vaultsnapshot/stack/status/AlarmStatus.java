@@ -1,0 +1,100 @@
+package vaultsnapshot.stack.status;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
+import software.amazon.awssdk.services.cloudwatch.model.StateValue;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.status.Problem.Severity;
+
+/** Finds the alarms of a stack that are on, or that can't alert anybody. */
+record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
+  Health read() throws ExplainedException {
+    Map<String, String> names = stack.resources("AWS::CloudWatch::Alarm");
+    if (names.isEmpty()) {
+      throw new ExplainedException("The stack has no alarms. Deploy it again.");
+    }
+    Map<String, MetricAlarm> alarms = describe(names.values());
+    List<String> states = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>();
+    for (Map.Entry<String, String> resource : names.entrySet()) {
+      // The mails and the pages use the shorter name.
+      String title = resource.getKey().replace("ClusterTooOldAlarm", "TooOldAlarm");
+      MetricAlarm alarm = alarms.get(resource.getValue());
+      if (alarm == null) {
+        states.add(title + " deleted");
+        problems.add(
+            new Problem(
+                Severity.WARNING,
+                "%s was deleted, so it can't alert you. Create the alarm %s again, as in template.yaml."
+                    .formatted(title, resource.getValue())));
+        continue;
+      }
+      if (alarm.stateValue() == StateValue.ALARM) {
+        states.add(title);
+        problems.add(new Problem(severity(title), title + " is on. " + explain(title, alarm)));
+      }
+      if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
+        states.add(title + " muted");
+        problems.add(
+            new Problem(
+                Severity.WARNING,
+                "%s sends no mail. Run: aws cloudwatch enable-alarm-actions %s --alarm-names %s"
+                    .formatted(
+                        title,
+                        stack.account().cliOptions(),
+                        Printable.shellWord(alarm.alarmName()))));
+      }
+    }
+    String state = states.isEmpty() ? "none" : String.join(", ", states);
+    return new Health(state, Optional.empty(), problems);
+  }
+
+  private Map<String, MetricAlarm> describe(Collection<String> names) throws ExplainedException {
+    return stack
+        .account()
+        .call(
+            CloudWatchClient.builder(),
+            "cloudwatch:DescribeAlarms",
+            cloudWatch ->
+                cloudWatch
+                    .describeAlarmsPaginator(request -> request.alarmNames(names))
+                    .metricAlarms()
+                    .stream()
+                    .collect(Collectors.toMap(MetricAlarm::alarmName, alarm -> alarm)));
+  }
+
+  private String explain(String title, MetricAlarm alarm) {
+    if (stack.isNew(now) && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)) {
+      return "On a new stack, it ends within an hour after 'vault-snapshot backup'.";
+    }
+    return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operations.md.");
+  }
+
+  private Severity severity(String title) {
+    if (lastBackup.state().equals(BucketStatus.NONE_YET)) {
+      return Severity.WARNING;
+    }
+    boolean failing =
+        switch (title) {
+          case "FailedEventsAlarm" -> true;
+          // The first audit of a new stack can come before its first backup.
+          case "NewAuditProblemsAlarm" -> !stack.isNew(now);
+          // The bucket knows better, because the alarm is up to an hour late.
+          case "TooOldAlarm" ->
+              lastBackup.state().equals(Health.UNKNOWN) && stack.hasSchedule() && !stack.isNew(now);
+          default -> false;
+        };
+    return failing ? Severity.FAILED : Severity.WARNING;
+  }
+}

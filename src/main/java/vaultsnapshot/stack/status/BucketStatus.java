@@ -1,0 +1,167 @@
+package vaultsnapshot.stack.status;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.LastAudit;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ReplicaCopy;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.telemetry.Metrics;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.status.ClusterMetrics.Point;
+import vaultsnapshot.stack.status.Problem.Severity;
+
+/**
+ * Reads the columns that come from the bucket. The listing and the audit's record are enough, so
+ * the caller needs no permission to read snapshots.
+ */
+final class BucketStatus {
+  /** The state of the last backup before the first one. */
+  static final String NONE_YET = "none yet";
+
+  /** As in AuditMissingAlarm. */
+  private static final Duration MAX_AUDIT_AGE = Duration.ofHours(26);
+
+  private final BackupStack stack;
+  private final SnapshotCatalog catalog;
+  private final Instant now;
+  private Optional<SnapshotListing> folder = Optional.empty();
+  private Optional<LastAudit> audit = Optional.empty();
+
+  BucketStatus(BackupStack stack, SnapshotCatalog catalog, Instant now) {
+    this.stack = stack;
+    this.catalog = catalog;
+    this.now = now;
+  }
+
+  /** As for TooOldAlarm, backups by hand count only until there is a scheduled one. */
+  Health lastBackup() throws IOException, InterruptedException {
+    List<ListedSnapshot> snapshots = folder().scheduled();
+    boolean scheduleHadTime =
+        stack.hasSchedule() && stack.deployedAt().plus(stack.maxAge()).isBefore(now);
+    if (snapshots.isEmpty()) {
+      return scheduleHadTime
+          ? Health.bad("none", Severity.FAILED, "The bucket has no snapshot. " + findCause())
+          : Health.bad(
+              NONE_YET, Severity.WARNING, "There is no backup yet. Run: " + backupCommand());
+    }
+    // The name counts, because an old snapshot that was copied into the bucket is a new object.
+    SnapshotName newest = snapshots.getFirst().name();
+    Instant time = newest.scheduledAt();
+    if (newest.manual() && scheduleHadTime) {
+      return Health.bad(
+              "only by hand", Severity.FAILED, "No scheduled backup has succeeded. " + findCause())
+          .at(time);
+    }
+    if (!time.plus(stack.maxAge()).isBefore(now)) {
+      return Health.good(Health.OK).at(time);
+    }
+    // In these cases, the stack's schedule hasn't had its chance yet, or there is none.
+    boolean excused = stack.isNew(now) || newest.manual();
+    return Health.bad(
+            "overdue",
+            excused ? Severity.WARNING : Severity.FAILED,
+            "The last backup is older than MaxAgeHours (%s). %s"
+                .formatted(stack.parameter("MaxAgeHours"), findCause()))
+        .at(time);
+  }
+
+  private String findCause() {
+    return "Check the schedule. To see why a backup fails, run: " + backupCommand();
+  }
+
+  private String backupCommand() {
+    return "vault-snapshot backup --cluster " + stack.cluster();
+  }
+
+  Health lastAudit() throws IOException, InterruptedException {
+    Optional<LastAudit> record = audit();
+    if (record.isPresent()) {
+      List<String> problems = record.get().problems();
+      return describeAudit(
+          record.get().finishedAt(),
+          problems.size(),
+          problems.stream().map("The audit found: "::concat).toList());
+    }
+    // The audit of an older stack stores no record, but reports the number of its problems.
+    Optional<Point> last = ClusterMetrics.of(stack).last(Metrics.AUDIT_PROBLEMS, now);
+    if (last.isEmpty()) {
+      return Health.bad(
+          NONE_YET,
+          Severity.WARNING,
+          "No audit has finished yet. It runs once a day, and on a new stack also after: "
+              + backupCommand());
+    }
+    long count = Math.round(last.get().value());
+    return describeAudit(
+        last.get().time(),
+        count,
+        count == 0
+            ? List.of()
+            : List.of(
+                "The audit found problems. Read the newest WARN lines in the stack's log group."));
+  }
+
+  private Health describeAudit(Instant time, long count, List<String> messages) {
+    List<Problem> problems = new ArrayList<>();
+    String state = count == 0 ? "passed" : count + (count == 1 ? " problem" : " problems");
+    if (time.plus(MAX_AUDIT_AGE).isBefore(now)) {
+      state = "overdue";
+      problems.add(
+          new Problem(
+              Severity.WARNING,
+              "No audit has finished for %d hours. Read the audit function's last lines in the stack's log group."
+                  .formatted(MAX_AUDIT_AGE.toHours())));
+    }
+    messages.forEach(message -> problems.add(new Problem(Severity.WARNING, message)));
+    return new Health(state, Optional.of(time), problems);
+  }
+
+  Health copy() throws IOException, InterruptedException {
+    String replica = stack.parameter("ReplicaBucketArn");
+    if (replica.isEmpty()) {
+      return Health.good("-");
+    }
+    Optional<ReplicaCopy> audited =
+        audit()
+            .filter(last -> last.finishedAt().plus(MAX_AUDIT_AGE).isAfter(now))
+            .flatMap(LastAudit::copy)
+            .filter(copy -> copy.replica().equals(replica))
+            .filter(copy -> copy.state() != ReplicaCopy.State.WAITING);
+    if (audited.isPresent()) {
+      // The column of the audit already has this problem and its remedy.
+      return Health.good(RecordJson.label(audited.get().state()));
+    }
+    ReplicaCopy copy = ReplicaCopy.check(catalog, folder(), replica, stack.deployedAt(), now);
+    if (copy.state() == ReplicaCopy.State.OK) {
+      return Health.good(Health.OK);
+    }
+    return Health.bad(
+        RecordJson.label(copy.state()),
+        Severity.WARNING,
+        copy.problem()
+            .orElse(
+                "No copy has reached the replica bucket yet. S3 copies only new snapshots, usually within 15 minutes."));
+  }
+
+  private SnapshotListing folder() throws IOException, InterruptedException {
+    if (folder.isEmpty()) {
+      folder = Optional.of(catalog.listFolder());
+    }
+    return folder.get();
+  }
+
+  private Optional<LastAudit> audit() throws IOException, InterruptedException {
+    if (audit.isEmpty()) {
+      audit = LastAudit.read(catalog, folder());
+    }
+    return audit;
+  }
+}

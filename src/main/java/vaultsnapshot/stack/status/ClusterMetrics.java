@@ -1,0 +1,139 @@
+package vaultsnapshot.stack.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.GetMetricDataRequest;
+import software.amazon.awssdk.services.cloudwatch.model.GetMetricDataResponse;
+import software.amazon.awssdk.services.cloudwatch.model.Metric;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDataQuery;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
+import software.amazon.awssdk.services.cloudwatch.model.MetricStat;
+import software.amazon.awssdk.services.cloudwatch.model.StatusCode;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.telemetry.Metrics;
+import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.BackupStack;
+
+/** A cluster's metrics in CloudWatch. In each of them, a higher value is worse. */
+public record ClusterMetrics(AwsAccount account, String cluster) {
+  /** CloudWatch keeps hourly points for this many days. */
+  public static final int KEPT_DAYS = 455;
+
+  /** 0 for a test that passed, and 1 for one that failed. */
+  static final String RESTORE_TEST_FAILED = "RestoreTestFailed";
+
+  static final Duration HOUR = Duration.ofHours(1);
+  static final Duration DAY = Duration.ofDays(1);
+
+  /** CloudWatch keeps points for single minutes for 15 days. */
+  private static final Duration MINUTES_KEPT = Duration.ofDays(14);
+
+  /**
+   * The highest value of a period.
+   *
+   * @param time when the period began
+   */
+  record Point(Instant time, double value) {}
+
+  static ClusterMetrics of(BackupStack stack) {
+    return new ClusterMetrics(stack.account(), stack.cluster());
+  }
+
+  public void recordRestoreTest(boolean passed) throws ExplainedException {
+    MetricDatum result =
+        MetricDatum.builder()
+            .metricName(RESTORE_TEST_FAILED)
+            .dimensions(dimension())
+            .value(passed ? 0.0 : 1.0)
+            .build();
+    account.call(
+        CloudWatchClient.builder(),
+        "cloudwatch:PutMetricData",
+        cloudWatch ->
+            cloudWatch.putMetricData(
+                request -> request.namespace(Metrics.NAMESPACE).metricData(result)));
+  }
+
+  /** Returns the newest point. It searches the day first, then the hour and the minute. */
+  Optional<Point> last(String metric, Instant now) throws ExplainedException {
+    Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
+    Instant start = end.minus(Duration.ofDays(KEPT_DAYS));
+    Optional<Point> last = Optional.empty();
+    for (Duration period : List.of(DAY, HOUR, Duration.ofMinutes(1))) {
+      if (period.compareTo(HOUR) < 0 && start.plus(MINUTES_KEPT).isBefore(now)) {
+        break;
+      }
+      List<Point> points = read(metric, start, end, period);
+      if (points.isEmpty()) {
+        break;
+      }
+      last = Optional.of(points.getLast());
+      start = points.getLast().time();
+      end = start.plus(period);
+    }
+    return last;
+  }
+
+  /** Returns a point for each period that has data, the oldest first. */
+  List<Point> read(String name, Instant start, Instant end, Duration period)
+      throws ExplainedException {
+    Metric metric =
+        Metric.builder()
+            .namespace(Metrics.NAMESPACE)
+            .metricName(name)
+            .dimensions(dimension())
+            .build();
+    MetricStat highest =
+        MetricStat.builder()
+            .metric(metric)
+            .stat("Maximum")
+            .period((int) period.toSeconds())
+            .build();
+    GetMetricDataRequest request =
+        GetMetricDataRequest.builder()
+            .metricDataQueries(MetricDataQuery.builder().id("points").metricStat(highest).build())
+            .startTime(start)
+            .endTime(end)
+            .build();
+    return points(
+        name,
+        account.call(
+            CloudWatchClient.builder(),
+            "cloudwatch:GetMetricData",
+            cloudWatch -> cloudWatch.getMetricDataPaginator(request).stream().toList()));
+  }
+
+  /** CloudWatch answers 200 also if it couldn't or may not read the metric. */
+  static List<Point> points(String name, List<GetMetricDataResponse> pages)
+      throws ExplainedException {
+    List<Point> points = new ArrayList<>();
+    for (GetMetricDataResponse page : pages) {
+      for (MetricDataResult result : page.metricDataResults()) {
+        boolean continues =
+            result.statusCode() == StatusCode.PARTIAL_DATA && page.nextToken() != null;
+        if (result.statusCode() != StatusCode.COMPLETE && !continues) {
+          throw new ExplainedException(
+              "cloudwatch:GetMetricData answered %s for the metric %s. Check your permissions, and try again."
+                  .formatted(result.statusCodeAsString(), name));
+        }
+        for (int i = 0; i < result.timestamps().size(); i++) {
+          points.add(new Point(result.timestamps().get(i), result.values().get(i)));
+        }
+      }
+    }
+    points.sort(Comparator.comparing(Point::time));
+    return points;
+  }
+
+  private Dimension dimension() {
+    return Dimension.builder().name(Metrics.CLUSTER).value(cluster).build();
+  }
+}

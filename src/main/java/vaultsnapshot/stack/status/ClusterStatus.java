@@ -1,0 +1,48 @@
+package vaultsnapshot.stack.status;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+
+/** Whether the backups of a cluster are healthy now. */
+public record ClusterStatus(
+    String cluster,
+    String stack,
+    String region,
+    Health lastBackup,
+    Health schedule,
+    Health lastAudit,
+    Health copy,
+    Health restoreTest,
+    Health alarms) {
+
+  /** Returns the status of a cluster whose stack shows nothing about its backups. */
+  public static ClusterStatus unknown(
+      String cluster, String stack, String region, IOException reason) {
+    Health unknown = Health.unknown(reason);
+    return new ClusterStatus(
+        cluster, stack, region, unknown, unknown, unknown, unknown, unknown, unknown);
+  }
+
+  public List<Health> columns() {
+    return List.of(lastBackup, schedule, lastAudit, copy, restoreTest, alarms);
+  }
+
+  /** Returns the worst problems first. One that affects several columns appears once. */
+  public List<Problem> problems() {
+    return columns().stream()
+        .flatMap(column -> column.problems().stream())
+        .distinct()
+        .sorted(Comparator.comparing(Problem::severity))
+        .toList();
+  }
+
+  public boolean isHealthy() {
+    return problems().isEmpty();
+  }
+
+  /** Returns whether it is known that backups are off, overdue or failing. */
+  public boolean hasFailed() {
+    return problems().stream().anyMatch(problem -> problem.severity() == Problem.Severity.FAILED);
+  }
+}

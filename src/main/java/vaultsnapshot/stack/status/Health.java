@@ -1,0 +1,50 @@
+package vaultsnapshot.stack.status;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.stack.status.Problem.Severity;
+
+/**
+ * One column of a cluster's status, such as its last backup.
+ *
+ * @param state a few words, such as "switched off"
+ * @param time when the backup, the audit or the test ran
+ */
+public record Health(String state, Optional<Instant> time, List<Problem> problems) {
+  public static final String OK = "ok";
+  static final String UNKNOWN = "unknown";
+
+  static Health good(String state) {
+    return new Health(state, Optional.empty(), List.of());
+  }
+
+  static Health bad(String state, Severity severity, String message) {
+    return new Health(state, Optional.empty(), List.of(new Problem(severity, message)));
+  }
+
+  static Health unknown(IOException failure) {
+    return bad(UNKNOWN, Severity.UNKNOWN, withoutRequestId(Failures.message(failure)));
+  }
+
+  /** Several columns can fail for one reason, which people should read only once. */
+  private static String withoutRequestId(String message) {
+    return message.replaceAll(", request id [^);, ]*", "");
+  }
+
+  /** A failure makes only this column unknown, so that people still see the others. */
+  static Health read(Task<Health> reader) throws InterruptedException {
+    try {
+      return reader.run();
+    } catch (IOException failure) {
+      return unknown(failure);
+    }
+  }
+
+  Health at(Instant when) {
+    return new Health(state, Optional.of(when), problems);
+  }
+}

@@ -1,0 +1,17 @@
+package vaultsnapshot.stack.status;
+
+/**
+ * A reason why a cluster isn't healthy.
+ *
+ * @param message what is wrong, and what to do
+ */
+public record Problem(Severity severity, String message) {
+  public enum Severity {
+    /** Backups are off, overdue or failing. */
+    FAILED,
+    /** Something needs attention or is still to come, but the next backup can succeed. */
+    WARNING,
+    /** Something couldn't be read. */
+    UNKNOWN
+  }
+}

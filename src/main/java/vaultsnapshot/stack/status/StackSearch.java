@@ -1,0 +1,70 @@
+package vaultsnapshot.stack.status;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.SamConfig;
+import vaultsnapshot.stack.StackFinder;
+
+/**
+ * The stacks whose status people want to see.
+ *
+ * @param missing the clusters of samconfig.toml that have no stack. Without them, a deleted stack
+ *     would look like good news
+ * @param regions where the search looked
+ */
+public record StackSearch(
+    List<BackupStack> stacks, List<ClusterStatus> missing, List<String> regions) {
+  /**
+   * Searches the Regions of samconfig.toml, and otherwise that of the shell.
+   *
+   * @param shellRegion is searched in any case, because a person has asked for it
+   */
+  public static StackSearch run(StackFinder finder, Optional<String> shellRegion)
+      throws ExplainedException {
+    Map<AwsAccount, List<SamConfig>> accounts = new LinkedHashMap<>();
+    for (SamConfig config : finder.clusters()) {
+      accounts.computeIfAbsent(AwsAccount.of(config), _ -> new ArrayList<>()).add(config);
+    }
+    List<String> configured = accounts.keySet().stream().map(AwsAccount::region).toList();
+    if (accounts.isEmpty()
+        || (shellRegion.isPresent() && !configured.contains(shellRegion.get()))) {
+      accounts.putIfAbsent(AwsAccount.ofShell(Optional.empty()), List.of());
+    }
+    // Two profiles can lead to the same account.
+    Map<String, BackupStack> stacks = new TreeMap<>();
+    List<ClusterStatus> missing = new ArrayList<>();
+    for (Map.Entry<AwsAccount, List<SamConfig>> account : accounts.entrySet()) {
+      List<BackupStack> found = BackupStack.findAll(account.getKey());
+      found.forEach(stack -> stacks.putIfAbsent(stack.cluster() + " " + stack.id(), stack));
+      for (SamConfig config : account.getValue()) {
+        String name = config.stackName().orElseThrow();
+        if (found.stream().noneMatch(stack -> stack.name().equals(name))) {
+          missing.add(withoutStack(config, name, account.getKey().region()));
+        }
+      }
+    }
+    return new StackSearch(
+        List.copyOf(stacks.values()),
+        missing,
+        accounts.keySet().stream().map(AwsAccount::region).distinct().toList());
+  }
+
+  private static ClusterStatus withoutStack(SamConfig config, String name, String region)
+      throws InvalidInputException {
+    return ClusterStatus.unknown(
+        config.cluster(),
+        name,
+        region,
+        new ExplainedException(
+            "The stack %s doesn't exist in %s. Deploy it, or remove the tables [%s] from %s."
+                .formatted(name, region, config.environment(), config.file())));
+  }
+}

@@ -1,0 +1,146 @@
+package vaultsnapshot.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.SampleData;
+
+/** Commands find their bucket by the stack, but write into it only with {@code --cluster}. */
+final class FindBucketIT {
+  @AutoClose private static final StandInStack FIRST = new StandInStack(Map.of());
+  @AutoClose private static final StandInStack SECOND = new StandInStack(Map.of());
+  private static final String FIRST_KEY = FIRST.addSnapshot(Instant.parse("2026-01-01T00:00:00Z"));
+  private static final String SECOND_KEY =
+      SECOND.addSnapshot(Instant.parse("2026-01-01T00:00:00Z"));
+
+  @TempDir private Path folder;
+  @AutoClose private final GuardedCommands cli = new GuardedCommands(Policies.allBut());
+
+  private void configure(String... clusters) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (String name : clusters) {
+      text.append(
+          "[%1$s.deploy.parameters]\nstack_name = '%1$s'\nparameter_overrides = 'ClusterName=%1$s CredentialsSecretArn=secret'\n"
+              .formatted(name));
+    }
+    cli.samConfig = Optional.of(Files.writeString(folder.resolve("samconfig.toml"), text));
+  }
+
+  @Test
+  void samConfigNamesTheStack() throws IOException {
+    configure(FIRST.name);
+    assertThat(cli.run("list").out()).contains(FIRST_KEY);
+    assertThat(cli.run("list --cluster " + SECOND.name).out()).contains(SECOND_KEY);
+    assertThat(cli.run("list --cluster other").err()).contains("backs up other", SECOND.name);
+
+    configure(FIRST.name, SECOND.name);
+    Result unclear = cli.run("list");
+    assertThat(unclear.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(unclear.err()).contains(FIRST.name, SECOND.name, "--cluster NAME");
+    assertThat(cli.run("kv list --cluster " + SECOND.name).err()).contains(SECOND_KEY);
+    cli.variables.put("CLUSTER_NAME", SECOND.name);
+    assertThat(cli.run("list").out()).contains(SECOND_KEY);
+    assertThat(cli.run("snapshot --cluster " + FIRST.name).err())
+        .contains("differs from CLUSTER_NAME");
+  }
+
+  @Test
+  void statusReportsAClusterWhoseStackIsGone() throws IOException {
+    configure(FIRST.name, "gone");
+    assertThat(cli.run("status").out())
+        .contains(FIRST.name, SECOND.name, "gone: The stack gone doesn't exist");
+  }
+
+  @Test
+  void variablesFilesAndAddressesNeedNoStack() throws IOException {
+    configure(FIRST.name);
+    Path file = Files.write(folder.resolve("raft.snap"), SyntheticSnapshot.small(1));
+    assertThat(cli.run("verify " + file).out()).startsWith("good");
+    assertThat(cli.run("verify --cluster %s %s".formatted(FIRST.name, file)).out())
+        .startsWith("good");
+    assertThat(cli.run("verify s3://%s/%s".formatted(SECOND.name, SECOND_KEY)).out())
+        .contains(SECOND_KEY);
+    cli.variables.put("SNAPSHOT_BUCKET", SECOND.name);
+    assertThat(cli.run("list").out()).contains(SECOND_KEY);
+    assertThat(cli.run("list --cluster " + SECOND.name).out()).contains(SECOND_KEY);
+    assertThat(cli.guard.used()).noneMatch(action -> action.startsWith("cloudformation:"));
+  }
+
+  @Test
+  void snapshotAndRestoreWriteIntoTheBucketOnlyWithTheOption() throws IOException {
+    try (LocalCluster cluster = LocalCluster.start(1);
+        StandInStack stack = new StandInStack(Map.of())) {
+      configure(stack.name);
+      SampleData.create(cluster.admin());
+      cli.variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+      cli.variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+      assertThat(cli.run("snapshot --cluster " + stack.name).err())
+          .contains("VAULT_ADDR isn't set");
+
+      cli.variables.put("VAULT_ADDR", cluster.vaultAddress());
+      Result refused = cli.run("snapshot");
+      assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+      assertThat(refused.err()).contains("--cluster NAME");
+      String address = "s3://%1$s/%1$s/".formatted(stack.name);
+      assertThat(cli.run("snapshot --cluster " + stack.name).out()).startsWith("stored " + address);
+
+      assertThat(cli.run("restore newest --dry-run").out()).contains("a file in this folder");
+      assertThat(cli.run("restore newest --dry-run --cluster " + stack.name).out())
+          .contains(CommandContext.DRY_RUN)
+          .doesNotContain("a file in this folder");
+    }
+  }
+
+  @Test
+  void listNamesSnapshotsThatWereDeletedBeforeTheirTime() {
+    String bucket = "deleted-" + UUID.randomUUID();
+    LocalAws.shared().createBucket(bucket);
+    S3Client s3 = LocalAws.shared().s3();
+    List<String> keys = new ArrayList<>();
+    // The first one represents its month, and the second one only its hour.
+    Instant month =
+        LocalDate.now(ZoneOffset.UTC)
+            .minusMonths(2)
+            .withDayOfMonth(1)
+            .atStartOfDay()
+            .toInstant(ZoneOffset.UTC);
+    for (int hour = 0; hour < 6; hour++) {
+      String key =
+          new SnapshotName("prod", month.plus(Duration.ofHours(hour)), Optional.empty()).key();
+      s3.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("snapshot"));
+      keys.add(key);
+    }
+    cli.variables.put("SNAPSHOT_BUCKET", bucket);
+    cli.guard.backdateListings();
+    s3.deleteObject(request -> request.bucket(bucket).key(keys.get(1)));
+    assertThat(cli.run("list").err()).isEmpty();
+
+    s3.deleteObject(request -> request.bucket(bucket).key(keys.getFirst()));
+    assertThat(cli.run("list").err())
+        .contains("deleted before their time: " + keys.getFirst() + ". ");
+  }
+}

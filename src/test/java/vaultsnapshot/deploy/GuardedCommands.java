@@ -1,0 +1,85 @@
+package vaultsnapshot.deploy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import mockwebserver3.MockResponse;
+import mockwebserver3.RecordedRequest;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.Commands;
+import vaultsnapshot.cli.terminal.ClusterChoice;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.support.iam.GuardedAws;
+import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.servers.LocalAws;
+
+/** Runs commands in the test's JVM. All their requests to AWS go through the IAM proxy. */
+final class GuardedCommands implements AutoCloseable {
+  static final String KEY = "arn:aws:kms:eu-central-1:123456789012:key/my-key";
+
+  final GuardedAws guard;
+  final Map<String, String> variables = new HashMap<>(LocalAws.shared().environment());
+
+  /** How far the commands' clock is ahead. LocalStack's clock can't be set. */
+  Duration later = Duration.ZERO;
+
+  Optional<Path> samConfig = Optional.empty();
+
+  GuardedCommands(Policies policies) {
+    // This gives the SDK the Region, the credentials and LocalStack's CA.
+    new CommandRunner(Map.of()).run("--version");
+    guard = new GuardedAws(LocalAws.shared(), policies, KEY);
+  }
+
+  /** Runs a command whose words are separated by blanks. */
+  Result run(String command) {
+    Properties before = (Properties) System.getProperties().clone();
+    System.setProperty("aws.endpointUrl", guard.proxy().address().toString());
+    System.setProperty("aws.endpointUrlS3", guard.proxy().address().toString());
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    CommandContext context =
+        new CommandContext(
+            variables,
+            InputStream.nullInputStream(),
+            new SafeOutput(out),
+            new SafeOutput(err),
+            false,
+            InstantSource.offset(InstantSource.system(), later),
+            new ClusterChoice(samConfig));
+    try {
+      int code = new Commands(context).run(command.split(" "));
+      return new Result(
+          code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    } finally {
+      System.setProperties(before);
+    }
+  }
+
+  /** Answers for the function that a {@link StandInStack} lacks. */
+  void answerInvocations(MockResponse answer) {
+    guard.proxy().fault(Integer.MAX_VALUE, GuardedCommands::isInvocation, _ -> answer);
+  }
+
+  long invocations() {
+    return guard.proxy().requests().stream().filter(GuardedCommands::isInvocation).count();
+  }
+
+  private static boolean isInvocation(RecordedRequest request) {
+    return request.getTarget().endsWith("/invocations");
+  }
+
+  @Override
+  public void close() {
+    guard.close();
+  }
+}

@@ -1,0 +1,147 @@
+package vaultsnapshot.deploy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
+import software.amazon.awssdk.services.cloudformation.model.Parameter;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.Dimension;
+import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
+import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
+import software.amazon.awssdk.services.sns.SnsClient;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * A stack in the shared LocalStack that has no functions, and so needs no build. Its names are
+ * those of the oldest template that {@code status} supports. {@link DeployIT} has the present
+ * template.
+ */
+final class StandInStack implements AutoCloseable {
+  static final String FUNCTION = "stand-in-function";
+
+  private static final String TEMPLATE =
+      """
+      Parameters:
+        ClusterName: {Type: String}
+        VaultAddr: {Type: String, Default: "https://vault.invalid"}
+        CredentialsSecretArn: {Type: String, Default: secret}
+        Schedule: {Type: String, Default: rate(1 hour)}
+        MaxAgeHours: {Type: Number, Default: 3}
+        ReplicaBucketArn: {Type: String, Default: ""}
+        AlarmTopicArn: {Type: String}
+        ExistingBucketName: {Type: String}
+      Resources:
+        SnapshotFunctionBackup:
+          Type: AWS::Events::Rule
+          Properties: {ScheduleExpression: rate(1 hour)}
+        TooOldAlarm: %1$s
+        FailedEventsAlarm: %1$s
+      Outputs:
+        SnapshotFunction: {Value: %2$s}
+        BucketName: {Value: !Ref ExistingBucketName}
+      """
+          .formatted(
+              "{Type: 'AWS::CloudWatch::Alarm', Properties: {AlarmDescription: Do this., Namespace: None, MetricName: None, Statistic: Maximum, Period: 86400, EvaluationPeriods: 1, ComparisonOperator: GreaterThanThreshold, Threshold: 0, TreatMissingData: ignore}}",
+              FUNCTION);
+
+  /** The name of the cluster, the stack and the bucket. */
+  final String name = "c" + UUID.randomUUID().toString().substring(0, 8);
+
+  final CloudWatchClient cloudWatch = LocalAws.shared().client(CloudWatchClient.builder());
+  final EventBridgeClient events = LocalAws.shared().client(EventBridgeClient.builder());
+  private final CloudFormationClient stacks =
+      LocalAws.shared().client(CloudFormationClient.builder());
+
+  StandInStack(Map<String, String> parameters) {
+    LocalAws.shared().createBucket(name);
+    Map<String, String> all = new HashMap<>(parameters);
+    all.putAll(Map.of("ClusterName", name, "ExistingBucketName", name, "AlarmTopicArn", topic()));
+    List<Parameter> list = new ArrayList<>();
+    all.forEach((key, value) ->
+        list.add(Parameter.builder().parameterKey(key).parameterValue(value).build()));
+    stacks.createStack(request -> request.stackName(name).templateBody(TEMPLATE).parameters(list));
+    Waiting.until("the stack", Duration.ofMinutes(1), () -> state().equals("CREATE_COMPLETE"));
+  }
+
+  private String state() {
+    return stacks
+        .describeStacks(request -> request.stackName(name))
+        .stacks()
+        .getFirst()
+        .stackStatusAsString();
+  }
+
+  /** A queue's subscription needs no confirmation. */
+  private String topic() {
+    try (SnsClient sns = LocalAws.shared().client(SnsClient.builder())) {
+      String topic = sns.createTopic(request -> request.name(name)).topicArn();
+      sns.subscribe(request ->
+          request.topicArn(topic).protocol("sqs").endpoint(topic.replace(":sns:", ":sqs:")));
+      return topic;
+    }
+  }
+
+  String physicalId(String logicalId) {
+    return stacks
+        .describeStackResource(request -> request.stackName(name).logicalResourceId(logicalId))
+        .stackResourceDetail()
+        .physicalResourceId();
+  }
+
+  void fire(String alarm) {
+    cloudWatch.setAlarmState(
+        request -> request.alarmName(physicalId(alarm)).stateValue("ALARM").stateReason("test"));
+  }
+
+  /** Stores an object with the name of a scheduled snapshot, and returns its key. */
+  String addSnapshot(Instant time) {
+    String key = new SnapshotName(name, time, Optional.empty()).key();
+    LocalAws.shared()
+        .s3()
+        .putObject(
+            request -> request.bucket(name).key(key),
+            RequestBody.fromBytes(SyntheticSnapshot.small(1)));
+    return key;
+  }
+
+  /** LocalStack makes no metrics from the functions' log lines. */
+  void addMetric(String metric, Map<Instant, Long> values) {
+    Dimension cluster = Dimension.builder().name("Cluster").value(name).build();
+    List<MetricDatum> all = new ArrayList<>();
+    values.forEach((time, value) ->
+        all.add(
+            MetricDatum.builder()
+                .metricName(metric)
+                .dimensions(cluster)
+                .timestamp(time)
+                .value(value.doubleValue())
+                .build()));
+    for (int i = 0; i < all.size(); i += 1000) {
+      List<MetricDatum> part = all.subList(i, Math.min(i + 1000, all.size()));
+      cloudWatch.putMetricData(request -> request.namespace("VaultSnapshot").metricData(part));
+    }
+  }
+
+  @Override
+  public void close() {
+    stacks.deleteStack(request -> request.stackName(name));
+    Waiting.until(
+        "the end of the stack",
+        Duration.ofMinutes(1),
+        () ->
+            stacks.describeStacks().stacks().stream()
+                .noneMatch(stack ->
+                    stack.stackName().equals(name)
+                        && !stack.stackStatusAsString().equals("DELETE_COMPLETE")));
+  }
+}
