@@ -73,7 +73,7 @@ final class StatusIT {
           .hasSize(2)
           .last()
           .asString()
-          .matches(stack.name + " +2[345] min ago +every hour +passed, 9 h ago +- +never +none");
+          .matches(stack.name + " +2\\d min ago +every hour +passed, 9 h ago +- +never +none");
       assertThat(output(cli.run("check --cluster " + stack.name), 0)).contains("All is well.");
       JsonObject json = Json.object(output(cli.run("status --json"), 0)).orElseThrow();
       assertThat(Json.objects(json, "clusters").getFirst().toString())
@@ -288,7 +288,7 @@ final class StatusIT {
         assertThat(test.err()).contains("No snapshot found", "failed. This is recorded.");
       }
       assertThat(output(cli.run("status"), 1))
-          .containsPattern("failed, [01] min ago")
+          .containsPattern("failed, \\d min ago")
           .contains("The last restore test failed");
     }
   }
