@@ -62,12 +62,14 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
                 request -> request.namespace(Metrics.NAMESPACE).metricData(result)));
   }
 
-  /** Returns the newest point. It searches the day first, then the hour and the minute. */
+  /**
+   * Returns the newest point. It searches the week first, then the day, the hour and the minute.
+   */
   Optional<Point> last(String metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
     Instant start = end.minus(Duration.ofDays(KEPT_DAYS));
     Optional<Point> last = Optional.empty();
-    for (Duration period : List.of(DAY, HOUR, Duration.ofMinutes(1))) {
+    for (Duration period : List.of(Duration.ofDays(7), DAY, HOUR, Duration.ofMinutes(1))) {
       if (period.compareTo(HOUR) < 0 && start.plus(MINUTES_KEPT).isBefore(now)) {
         break;
       }
