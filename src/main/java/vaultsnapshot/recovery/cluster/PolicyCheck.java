@@ -3,6 +3,8 @@ package vaultsnapshot.recovery.cluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import vaultsnapshot.core.tasks.ParallelCalls;
@@ -49,6 +51,13 @@ public record PolicyCheck(Map<String, String> broken, boolean complete) {
       }
     });
     return new PolicyCheck(broken, complete.get());
+  }
+
+  /** Returns the result for all other policies. */
+  public PolicyCheck without(Set<String> paths) {
+    Map<String, String> others = new TreeMap<>(broken);
+    others.keySet().removeAll(paths);
+    return new PolicyCheck(others, complete);
   }
 
   private static void read(

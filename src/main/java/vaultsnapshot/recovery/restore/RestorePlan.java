@@ -105,11 +105,11 @@ public record RestorePlan(
       return new RestoreResult(
           sealed, restarts, pause, MountCheck.NOT_POSSIBLE, PolicyCheck.NOT_POSSIBLE);
     }
-    return new RestoreResult(
-        false,
-        restarts,
-        pause,
-        MountCheck.ofAll(restore.session(), target().openBao()),
-        PolicyCheck.ofAll(restore.session(), target().openBao()));
+    MountCheck mounts = MountCheck.ofAll(restore.session(), target().openBao());
+    // The user has accepted those that the plan names, and the result names them again.
+    PolicyCheck policies =
+        PolicyCheck.ofAll(restore.session(), target().openBao())
+            .without(replacement.report().refusedPolicies());
+    return new RestoreResult(false, restarts, pause, mounts, policies);
   }
 }

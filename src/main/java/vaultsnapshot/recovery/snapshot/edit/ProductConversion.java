@@ -189,7 +189,7 @@ final class ProductConversion {
   private void convertPolicy(MountEntry entry) throws IOException {
     JsonObject policy = entry.json();
     for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
-      report.addTask(
+      report.addRefusedPolicy(
           "Write these policies again without '%s', or %s refuses their tokens. To read them, use 'open' with the old product"
               .formatted(word, target),
           entry.pathIn("policies/acl/"));

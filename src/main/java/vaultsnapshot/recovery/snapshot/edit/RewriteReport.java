@@ -13,6 +13,7 @@ public final class RewriteReport {
   private final Map<String, Set<String>> needs = new TreeMap<>();
   private final Map<String, Set<String>> leftOut = new TreeMap<>();
   private final Map<String, Set<String>> tasks = new TreeMap<>();
+  private final Set<String> refusedPolicies = new TreeSet<>();
 
   /** Names data that allows more in the target than it did. */
   void addWider(String reason, String path) {
@@ -32,6 +33,17 @@ public final class RewriteReport {
   /** Names data that the target gets, but that works only after the user has done something. */
   void addTask(String task, String path) {
     tasks.computeIfAbsent(task, _ -> new TreeSet<>()).add(path);
+  }
+
+  /** Like {@link #addTask}, for a policy that the target can't read. */
+  void addRefusedPolicy(String task, String path) {
+    addTask(task, path);
+    refusedPolicies.add(path);
+  }
+
+  /** Returns the paths of the policies that {@link #tasks} tells the user to write again. */
+  public Set<String> refusedPolicies() {
+    return refusedPolicies;
   }
 
   public List<String> wider() {
