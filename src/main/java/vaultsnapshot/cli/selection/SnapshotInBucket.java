@@ -83,14 +83,9 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
 
   @Override
   public InputStream open(Instant deadline) throws IOException, InterruptedException {
-    if (!version.isReadable()) {
-      throw new ExplainedException(
-          "%s can't be read, because it is archived in %s. Run the command below and wait until S3 has restored the object, which takes up to 12 hours. Then try again.\n  aws s3api restore-object --bucket %s --key %s --restore-request Days=7"
-              .formatted(
-                  location(),
-                  version.storageClass(),
-                  version.bucket(),
-                  Printable.shellWord(store.settings().fullKey(version.key()))));
+    Optional<String> unreadable = version.whyNotReadable(store.settings());
+    if (unreadable.isPresent()) {
+      throw new ExplainedException(location() + " can't be read. " + unreadable.get());
     }
     return store.catalog().until(deadline).open(version);
   }
