@@ -20,17 +20,26 @@ import vaultsnapshot.core.s3.BucketObject;
  * @param onBytes receives the number of bytes read so far, beginning with 0
  */
 public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes) {
-  /** The problem of a snapshot without a receipt. The snapshot itself can be good. */
-  public static final String MISSING_RECEIPT = "The receipt is missing";
+  private static final String MISSING_RECEIPT = "The receipt is missing";
 
   /** Checks one version of a snapshot. */
   public Finding check(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
-    return check(name, version, new SealEntries.Collector());
+    return check(name, version, new SealEntries.Collector(), List.of(MISSING_RECEIPT));
   }
 
-  /** Checks one version of a snapshot, and collects what it shows of the seal. */
-  public Finding check(SnapshotName name, BucketObject version, SealEntries.Collector seal)
+  /**
+   * Returns the problems of the snapshot itself, which can be good without a receipt. Also collects
+   * what it shows of the seal.
+   */
+  public List<String> findDefects(
+      SnapshotName name, BucketObject version, SealEntries.Collector seal)
+      throws IOException, InterruptedException {
+    return check(name, version, seal, List.of()).problems();
+  }
+
+  private Finding check(
+      SnapshotName name, BucketObject version, SealEntries.Collector seal, List<String> ifNoReceipt)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
@@ -44,7 +53,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
     } else {
       problems.add("The snapshot can't be read. " + unreadable.get());
     }
-    Optional<Receipt> receipt = checkReceipt(name, version, problems);
+    Optional<Receipt> receipt = checkReceipt(name, version, problems, ifNoReceipt);
     content.ifPresent(found -> {
       problems.addAll(differences(version, found));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
@@ -55,10 +64,15 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */
   Optional<Receipt> checkReceipt(SnapshotName name, BucketObject stored, List<String> problems)
       throws IOException, InterruptedException {
+    return checkReceipt(name, stored, problems, List.of(MISSING_RECEIPT));
+  }
+
+  private Optional<Receipt> checkReceipt(
+      SnapshotName name, BucketObject stored, List<String> problems, List<String> ifMissing)
+      throws IOException, InterruptedException {
     try {
       Optional<Receipt> receipt = catalog.findReceipt(name);
-      problems.addAll(
-          receipt.map(found -> differences(stored, found)).orElse(List.of(MISSING_RECEIPT)));
+      problems.addAll(receipt.map(found -> differences(stored, found)).orElse(ifMissing));
       return receipt;
     } catch (InvalidInputException unreadable) {
       problems.add(String.valueOf(unreadable.getMessage()));

@@ -144,10 +144,7 @@ final class ReadBack {
       return Optional.empty();
     }
     SealEntries.Collector seal = new SealEntries.Collector();
-    List<String> defects =
-        reader.check(name, version.get(), seal).problems().stream()
-            .filter(problem -> !problem.equals(StoredSnapshotCheck.MISSING_RECEIPT))
-            .toList();
+    List<String> defects = reader.findDefects(name, version.get(), seal);
     if (!defects.isEmpty()) {
       return Optional.of(
           "%s or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"

@@ -82,8 +82,8 @@ public final class Keyring implements AutoCloseable {
   public byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
     byte[] key = isEncrypted(value) ? keys.get(ByteBuffer.wrap(value).getInt()) : null;
     if (key == null) {
-      throw new DamagedArchiveException(
-          entryKey + " isn't encrypted with a key of the cluster. Use another snapshot.");
+      throw DamagedArchiveException.unusable(
+          entryKey + " isn't encrypted with a key of the cluster");
     }
     return decrypt(entryKey, value, key);
   }
@@ -106,8 +106,7 @@ public final class Keyring implements AutoCloseable {
         value[Integer.BYTES] < VERSION ? new byte[0] : entryKey.getBytes(StandardCharsets.UTF_8);
     return AesGcm.decrypt(key, value, HEADER_BYTES, additionalData)
         .orElseThrow(() ->
-            new DamagedArchiveException(
-                entryKey + " was changed after the cluster wrote it. Use another snapshot."));
+            DamagedArchiveException.unusable(entryKey + " was changed after the cluster wrote it"));
   }
 
   @Override
