@@ -23,7 +23,6 @@ import vaultsnapshot.support.servers.WorkFolder;
  * {@code bench/recover}.
  */
 public final class RecoverBench {
-  private static final int LARGE_SECRETS = 1_500;
   private static final int LARGE_BYTES = 500_000;
   private static final int LOOP = 200;
 
@@ -32,10 +31,13 @@ public final class RecoverBench {
   /**
    * Prints the times.
    *
-   * @param arguments the number of secrets
+   * @param arguments the number of secrets, and the size of the other data in MB
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     int count = Integer.parseInt(arguments[0]);
+    int loops = Math.min(count, LOOP);
+    // In base64, each has two thirds of a megabyte.
+    int largeSecrets = Integer.parseInt(arguments[1]) * 3 / 2;
     try (WorkFolder folder = WorkFolder.temporary("bench");
         LocalCluster openBao = LocalCluster.start(1)) {
       BaoApi api = openBao.admin();
@@ -50,7 +52,7 @@ public final class RecoverBench {
           () -> api.statusOf("secret/config").equals(Optional.of(200)));
       Random random = new Random(1);
       byte[] value = new byte[LARGE_BYTES];
-      for (int i = 0; i < LARGE_SECRETS; i++) {
+      for (int i = 0; i < largeSecrets; i++) {
         random.nextBytes(value);
         api.post("large/" + i, secret(Base64.getEncoder().encodeToString(value)));
       }
@@ -83,10 +85,10 @@ public final class RecoverBench {
       Cost loop =
           Cost.ofCommand(
               "for i in $(seq %d); do '%s' kv put new/loop/$i password=x$i; done > /dev/null"
-                  .formatted(LOOP, InstalledTools.openBao()),
+                  .formatted(loops, InstalledTools.openBao()),
               environment);
       System.out.printf(
-          "A shell loop with 'bao kv put' writes %.0f secrets/s.%n", LOOP / loop.wallSeconds());
+          "A shell loop with 'bao kv put' writes %.0f secrets/s.%n", loops / loop.wallSeconds());
     }
   }
 
