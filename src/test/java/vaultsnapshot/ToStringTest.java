@@ -6,6 +6,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,8 @@ final class ToStringTest {
       Map.ofEntries(
           Map.entry(String.class, "plain"),
           Map.entry(int.class, 200),
+          Map.entry(InputStream.class, InputStream.nullInputStream()),
+          Map.entry(PrintStream.class, System.out),
           Map.entry(Integer.class, 200),
           Map.entry(long.class, 1L),
           Map.entry(Long.class, 1L),
@@ -171,8 +176,8 @@ final class ToStringTest {
     }
     Type[] arguments = generic.getActualTypeArguments();
     return switch (((Class<?>) generic.getRawType()).getSimpleName()) {
-      case "Optional" -> Optional.of(sample(arguments[0]));
-      case "List" -> List.of(sample(arguments[0]));
+      case "Optional" -> Optional.ofNullable(sample(arguments[0]));
+      case "List" -> Collections.singletonList(sample(arguments[0]));
       case "Set" -> Set.of(sample(arguments[0]));
       case "Content" -> (Content<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};

@@ -19,12 +19,12 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
-import vaultsnapshot.recovery.inspect.diff.FieldChange;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /** Prints the results of {@code diff}: the changes to standard output, all else as notes. */
-record DiffTexts(CommandContext context, Scope scope, boolean json) {
+public record DiffTexts(CommandContext context, Scope scope, boolean json) {
   /** One long path mustn't push the details of all lines to the right. */
   private static final int MAX_ALIGNED = 48;
 
@@ -129,8 +129,12 @@ record DiffTexts(CommandContext context, Scope scope, boolean json) {
     return sign + Printable.shellWord(change.path());
   }
 
-  private static String details(Change change, SnapshotDiff diff) {
+  /** Describes a change, without its time. */
+  public static List<String> details(Change change) {
     List<String> details = new ArrayList<>();
+    if (change.createdAgain()) {
+      details.add("created again");
+    }
     long entries = change.entries().orElse(0L);
     switch (change.subject()) {
       case RECORD -> details.add("record in the storage");
@@ -148,6 +152,11 @@ record DiffTexts(CommandContext context, Scope scope, boolean json) {
         .map(number -> count(number, "secret ID"))
         .map(ids -> change.kind() == Kind.CHANGED ? ids + " destroyed" : "with " + ids)
         .ifPresent(details::add);
+    return details;
+  }
+
+  private static String details(Change change, SnapshotDiff diff) {
+    List<String> details = new ArrayList<>(details(change));
     boolean oneDay = diff.from().truncatedTo(DAYS).equals(diff.to().truncatedTo(DAYS));
     DateTimeFormatter format =
         oneDay ? DateTimeFormatter.ISO_LOCAL_TIME : DateTimeFormatter.ISO_INSTANT;

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -12,11 +13,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 
-/** Reads the file of {@code recover --paths}: the lines of {@code diff}, or plain paths. */
+/** Reads the file of {@code --paths}: the lines of {@code diff}, or plain paths. */
 final class PathList {
   private static final int MAX_BYTES = 16 << 20;
 
@@ -32,7 +35,7 @@ final class PathList {
 
   private PathList() {}
 
-  static List<String> read(Path file) throws InvalidInputException {
+  static List<WantedPath> read(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
@@ -40,7 +43,7 @@ final class PathList {
             "--paths",
             "%s has more than %d MiB. Split it, or type folders".formatted(file, MAX_BYTES >> 20));
       }
-      return parse(TextDecoder.decode(bytes));
+      return asTyped(parse(TextDecoder.decode(bytes)));
     } catch (InvalidInputException invalid) {
       throw invalid;
     } catch (IOException unreadable) {
@@ -49,9 +52,21 @@ final class PathList {
     }
   }
 
+  /** Reads each path as it would be read from the command line. */
+  private static List<WantedPath> asTyped(List<WantedPath> lines) {
+    List<WantedPath> paths = new ArrayList<>();
+    for (WantedPath line : lines) {
+      if (!SecretPath.strip(line.path()).isEmpty()) {
+        String path = new SecretPath().convert(line.path());
+        paths.add(new WantedPath(path, path, line.onlyPlace()));
+      }
+    }
+    return paths;
+  }
+
   /** Skips empty lines, comments, and what was added: {@code recover} never deletes an item. */
-  static List<String> parse(String text) throws InvalidInputException {
-    Set<String> paths = new LinkedHashSet<>();
+  static List<WantedPath> parse(String text) throws InvalidInputException {
+    Set<WantedPath> paths = new LinkedHashSet<>();
     // grep can add colors.
     List<String> lines = text.replaceAll("\\e\\[[\\d;]*[mK]", "").lines().toList();
     for (int i = 0; i < lines.size(); i++) {
@@ -74,19 +89,22 @@ final class PathList {
             i,
             "is neither a line of 'diff' nor a path. Put a path with blanks into straight quotes, as in 'secret/my app'");
       }
-      paths.add(
+      String name =
           path.group("escaped") != null
               ? unescape(path.group("escaped"))
               : Stream.of("single", "double", "plain")
                   .map(path::group)
                   .filter(Objects::nonNull)
                   .findFirst()
-                  .orElseThrow());
+                  .orElseThrow();
+      // Such a line says that an engine was moved, and nothing about its items.
+      boolean isMove = hasSign && sign.group(1).equals("~") && name.endsWith("/");
+      paths.add(new WantedPath(name, name, isMove));
     }
     if (paths.isEmpty()) {
       throw new InvalidInputException(
           "--paths",
-          "the file has no path. Lines with + don't count, because 'recover' deletes nothing");
+          "the file has no path. Lines with + don't count, because added items are never deleted");
     }
     return List.copyOf(paths);
   }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.restore.PresentData;
@@ -13,6 +14,8 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.paused.PauseCheck;
 import vaultsnapshot.recovery.recover.paused.PausePlan;
 import vaultsnapshot.recovery.recover.paused.PauseResult;
@@ -20,8 +23,8 @@ import vaultsnapshot.recovery.recover.paused.PausedRestore;
 import vaultsnapshot.recovery.restore.Effect;
 
 /**
- * The part of {@code recover} that pauses the clients: its options, its question and its last
- * lines.
+ * The part of {@code recover} and {@code undo} that pauses the clients: its options, its question
+ * and its last lines.
  */
 final class PauseStep {
   private final CommandContext context;
@@ -29,7 +32,7 @@ final class PauseStep {
   @Option(
       names = "--confirm",
       paramLabel = "HOST",
-      description = "Confirm the pause with the cluster's host name.")
+      description = "Answer the question for the cluster's host name.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(
@@ -41,14 +44,18 @@ final class PauseStep {
     this.context = context;
   }
 
-  /** Returns only if the user has named the cluster. */
-  void confirm(PausePlan plan) throws IOException, InterruptedException {
-    HostConfirmation.require(
-        context, plan.target(), confirmed, "pause this cluster", Optional.empty());
+  /**
+   * Returns only if the user has named the cluster.
+   *
+   * @param purpose completes "To ..., type its host name"
+   */
+  void confirm(TargetCluster target, String purpose) throws IOException, InterruptedException {
+    HostConfirmation.require(context, target, confirmed, purpose, Optional.empty());
   }
 
   /** Does what the plan says. Returns whether everything works afterwards. */
-  boolean run(VaultSession cluster, PausePlan plan) throws IOException, InterruptedException {
+  boolean run(VaultSession cluster, PausePlan plan, RecoveryPlan whole)
+      throws IOException, InterruptedException {
     Path backup = PresentData.createFile(context);
     PauseResult result =
         new PausedRestore(cluster, plan, new PauseProgress(context), Polling.REAL_TIME)
@@ -78,7 +85,7 @@ final class PauseStep {
     }
     try {
       result.requireSuccess();
-      return check(cluster, plan, result) && !result.pause().mayBePaused();
+      return check(cluster, plan, whole, result) && !result.pause().mayBePaused();
     } catch (IOException | InterruptedException | RuntimeException failure) {
       if (result.effect() != Effect.UNCHANGED) {
         PauseTexts.unfinished(plan).forEach(context::note);
@@ -87,16 +94,17 @@ final class PauseStep {
     }
   }
 
-  private boolean check(VaultSession before, PausePlan plan, PauseResult result)
+  private boolean check(VaultSession before, PausePlan plan, RecoveryPlan whole, PauseResult result)
       throws IOException, InterruptedException {
     context.print("The data is back. Checking that it works.");
-    PauseCheck check = PauseCheck.after(before, plan);
+    PauseCheck check = PauseCheck.after(before, plan, whole.request()::show);
+    Set<String> broken = whole.problems().keySet();
     boolean lostWrites = result.lostWrites() > 0 || !result.lostRequests().isEmpty();
     check
         .problems()
         .forEach((path, problems) ->
             context.print(
-                problems.isEmpty()
+                problems.isEmpty() && !broken.contains(path)
                     ? "Recovered %s%s."
                         .formatted(
                             Printable.line(path), lostWrites ? ", but other writes are lost" : "")

@@ -1,10 +1,10 @@
 package vaultsnapshot.cli.recover;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.restore.StageTexts;
+import vaultsnapshot.cli.restore.WarningTexts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -20,32 +20,8 @@ final class PauseTexts {
   /**
    * @param isAuthentic whether the snapshot's sealed checksums were checked
    */
-  static String plan(PausePlan plan, Instant takenAt, boolean isAuthentic) {
+  static String plan(PausePlan plan, boolean isAuthentic) {
     List<String> lines = new ArrayList<>();
-    if (!plan.mounts().isEmpty()) {
-      lines.add("These come back as a whole, as they were at %s:".formatted(takenAt));
-      plan.mounts()
-          .forEach(lost ->
-              lines.add(
-                  Printable.line("  %s (%s)".formatted(lost.fullPath(), lost.mount().type()))));
-      plan.merge()
-          .replaced()
-          .forEach(empty ->
-              lines.add(
-                  Printable.line(
-                      "This replaces the present %s (%s), and its settings."
-                          .formatted(empty.fullPath(), empty.mount().type()))));
-      lines.add(
-          "Use the last snapshot before they were disabled. Users, SecretIDs and certificates that were deleted or revoked after it work again. Leases, tokens and rate limits that Vault deleted with them don't come back.");
-    }
-    if (plan.mounts().stream().anyMatch(lost -> lost.mount().type().equals("database"))) {
-      lines.add(
-          "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles show their old passwords until you rotate them.");
-    }
-    if (!plan.items().isEmpty()) {
-      lines.add(
-          "Vault's API can't write the items with [pause] exactly, so the clients must pause.");
-    }
     lines.add(
         "All other data stays. The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data.");
     lines.add(
@@ -62,6 +38,7 @@ final class PauseTexts {
       lines.add(
           "Warning: The snapshot's seal key is no longer available, so the command couldn't check that nobody changed the file.");
     }
+    plan.warnings().forEach(warning -> lines.add(WarningTexts.inPlan(warning)));
     plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
     restarts(plan).ifPresent(lines::add);
     plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));

@@ -2,16 +2,16 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SnapshotOption;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -20,10 +20,12 @@ import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.SealStatus;
-import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.recover.online.RecoveryRequest;
-import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.recover.online.LiveEngine;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Writes secrets, keys, CAs and policies from a snapshot back to Vault. */
@@ -35,9 +37,6 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     description =
         "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys. --whole needs today's keys. See docs/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
-  /** The command's own requests can exceed the cluster's rate limit quotas. */
-  private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
-
   private final CommandContext context;
 
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
@@ -85,6 +84,9 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--whole", description = "Recover all of a disabled engine, with a pause.")
   private boolean whole;
 
+  @Option(names = "--exact", description = "Pause the clients if that keeps old IDs.")
+  private boolean exact;
+
   @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
   private boolean dryRun;
 
@@ -100,20 +102,48 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<String> typed = SecretPath.readAll(paths);
-    List<String> all = new ArrayList<>(typed);
+    List<WantedPath> typed =
+        SecretPath.readAll(paths).stream().map(path -> WantedPath.of(path, target)).toList();
+    List<WantedPath> all = new ArrayList<>(typed);
     if (pathFile.isPresent()) {
-      PathList.read(pathFile.get()).stream()
-          .filter(path -> !SecretPath.strip(path).isEmpty())
-          .map(new SecretPath()::convert)
-          .forEach(all::add);
+      for (WantedPath line : PathList.read(pathFile.get())) {
+        all.add(line.onlyPlace() ? line : WantedPath.of(line.path(), target));
+      }
     }
+    List<WantedPath> exclusions = excluded.stream().map(WantedPath::of).toList();
+    requireFittingOptions(all, exclusions);
+    try (VaultClient vault = ClusterAccess.connect(context);
+        SnapshotUnsealer unsealer = snapshot.unsealer(context)) {
+      ClusterAccess access = new ClusterAccess(context, input, vault, unsealer);
+      SealStatus cluster = vault.system().sealStatus(access.address());
+      ClientPause.requireNone(access.api().in(""));
+      // An expired token must show before the user enters unseal keys.
+      LiveEngine.find(access.api(), all.getFirst().target());
+      RecoveryRequest request =
+          new RecoveryRequest(
+              access.api(),
+              new Selection(
+                  all.stream().map(access::complete).toList(),
+                  exclusions.stream().map(access::complete).map(WantedPath::path).toList()),
+              Selection.of(
+                  oldCredentials ? typed.stream().map(access::complete).toList() : List.of()),
+              version,
+              permissions());
+      RecoverDialog dialog = new RecoverDialog(access, pause, dryRun);
+      try (SnapshotSearch search = SnapshotSearch.of(dialog, snapshot.argument(), cluster, whole)) {
+        return search.recover(request) ? ExitCode.SUCCESS : ExitCode.FAILED;
+      }
+    }
+  }
+
+  private void requireFittingOptions(List<WantedPath> all, List<WantedPath> exclusions)
+      throws InvalidInputException {
     if (all.isEmpty()) {
       throw new InvalidInputException(
           "Arguments",
           "nothing to recover. Type a PATH, such as secret/app/db, or add --paths FILE");
     }
-    if (version.isPresent() && (all.size() > 1 || all.getFirst().endsWith("/"))) {
+    if (version.isPresent() && (all.size() > 1 || all.getFirst().isFolder())) {
       throw new InvalidInputException(
           "--secret-version", "needs the path of one secret, but this is a folder");
     }
@@ -125,42 +155,23 @@ public final class RecoverCommand implements Callable<Integer> {
           "--old-credentials",
           "needs --overwrite and a typed PATH. It doesn't apply to the file of --paths");
     }
-    List<Selection> selections =
-        all.stream().distinct().map(path -> Selection.of(path, target)).toList();
-    List<Selection> withCredentials =
-        typed.stream().filter(_ -> oldCredentials).map(path -> Selection.of(path, target)).toList();
-    List<Selection> exclusions =
-        excluded.stream().map(path -> Selection.of(path, Optional.empty())).toList();
-    if (!exclusions.stream()
-        .allMatch(part -> selections.stream().anyMatch(each -> each.contains(part)))) {
+    if (!exclusions.stream().allMatch(part -> all.stream().anyMatch(path -> path.contains(part)))) {
       throw new InvalidInputException(
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }
-    try (VaultClient vault =
-            ClusterLogin.connect(context).with(new RateLimitWait(QUOTA_WAIT, this::noteQuota));
-        SnapshotUnsealer unsealer = snapshot.unsealer(context)) {
-      SealStatus cluster = vault.system().sealStatus(vault.addresses().getFirst());
-      ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
-      RecoveryRequest request =
-          new RecoveryRequest(
-              vault.data(ClusterLogin.token(context), context.namespace()),
-              selections,
-              exclusions,
-              version,
-              overwrite,
-              withCredentials,
-              whole);
-      request.checkToken();
-      RecoverDialog dialog = new RecoverDialog(context, input, vault, unsealer, pause, dryRun);
-      try (SnapshotSearch search = SnapshotSearch.of(dialog, snapshot.argument(), whole)) {
-        return search.recover(request, cluster) ? ExitCode.SUCCESS : ExitCode.FAILED;
-      }
-    }
   }
 
-  private void noteQuota() {
-    context.note(
-        "A rate limit quota of the cluster slows this command down. Each request is retried for up to %d s."
-            .formatted(QUOTA_WAIT.toSeconds()));
+  private Set<Permission> permissions() {
+    Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+    if (overwrite) {
+      permissions.add(Permission.OVERWRITE);
+    }
+    if (whole) {
+      permissions.add(Permission.WHOLE);
+    }
+    if (exact) {
+      permissions.add(Permission.EXACT);
+    }
+    return permissions;
   }
 }

@@ -3,135 +3,100 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
-import vaultsnapshot.cli.options.ClusterLogin;
-import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.Deadlines;
-import vaultsnapshot.cli.terminal.ScriptInput;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.vault.Polling;
-import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.recover.Recovery;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
-import vaultsnapshot.recovery.recover.RecoveryResult;
-import vaultsnapshot.recovery.recover.online.RecoveryRequest;
-import vaultsnapshot.recovery.recover.online.Selection;
-import vaultsnapshot.recovery.recover.paused.PausePlan;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
 /** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
-record RecoverDialog(
-    CommandContext context,
-    ScriptInput input,
-    VaultClient vault,
-    SnapshotUnsealer unsealer,
-    PauseStep pause,
-    boolean dryRun) {
+record RecoverDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
   /**
    * @param absent the paths that the snapshot doesn't have, with explanations
    * @param complete whether all others came back, or would
    * @param declined whether the user has answered no
    */
-  record Outcome(Map<Selection, String> absent, boolean complete, boolean declined) {}
+  record Outcome(Map<WantedPath, String> absent, boolean complete, boolean declined) {}
 
+  CommandContext context() {
+    return access.context();
+  }
+
+  /**
+   * @param isOwnCluster whether the snapshot comes from this cluster, so that a pause is possible
+   */
   Outcome recover(
-      RecoveryRequest request, TemporarySnapshot file, SealedSnapshot sealed, OpenSnapshot opened)
+      RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, boolean isOwnCluster)
       throws IOException, InterruptedException {
-    try (PresentClusterReader cluster = new PresentClusterReader(this)) {
-      RecoveryPlan plan =
-          RecoveryPlan.of(request, opened, cluster, file.count("Comparing", Optional.empty()));
-      file.endCount();
-      Optional<PausePlan> pausePlan =
-          plan.needsPause()
-              ? Optional.of(PausePlan.of(cluster.run(), opened, plan.wholeMounts(), plan.merged()))
-              : Optional.empty();
+    try (PresentClusterReader cluster = new PresentClusterReader(access)) {
+      PreparedRun run = PreparedRun.of(access, request, file, opened, cluster);
+      boolean couldKeepIds =
+          isOwnCluster
+              && !run.plan().withNewIds().isEmpty()
+              && !run.plan().needsPause()
+              && !request.may(Permission.EXACT)
+              && request.selection().paths().stream().noneMatch(WantedPath::isCopy);
+      if (couldKeepIds && context().terminal() && !dryRun) {
+        if (context().confirms(RecoverTexts.offerOfPause(run.plan()))) {
+          run = PreparedRun.of(access, request.with(Permission.EXACT), file, opened, cluster);
+        }
+        couldKeepIds = false;
+      }
       cluster.deleteData();
-      showItems(plan, sealed.takenAt());
-      pausePlan.ifPresent(
-          paused -> context.print(PauseTexts.plan(paused, sealed.takenAt(), opened.isAuthentic())));
-      return askAndWrite(request, plan, file, pausePlan);
+      show(run, opened, couldKeepIds);
+      return askAndWrite(run);
     }
   }
 
-  /** Returns the cluster's present keys. The caller closes the result, and can't read its data. */
-  OpenSnapshot presentKeys() throws IOException, InterruptedException {
-    try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
-      return PresentData.open(context, logIn(), file, unsealer);
+  private void show(PreparedRun run, OpenSnapshot opened, boolean couldKeepIds) throws IOException {
+    RecoveryPlan plan = run.plan();
+    Instant takenAt = opened.takenAt();
+    if (RecoverTexts.hasItems(plan)) {
+      context().print("Compared with the snapshot of %s:".formatted(takenAt));
+      context().print(RecoverTexts.plan(plan));
     }
-  }
-
-  VaultSession logIn() throws IOException, InterruptedException {
-    return ClusterLogin.logIn(context, vault.until(Deadlines.transfer()));
-  }
-
-  private void showItems(RecoveryPlan plan, Instant takenAt) {
-    if (plan.hasItems()) {
-      context.print("Compared with the snapshot of %s:".formatted(takenAt));
-      context.print(RecoverTexts.plan(plan));
+    if (couldKeepIds) {
+      context().print(RecoverTexts.EXACT_KEEPS_IDS);
     }
-    if (!plan.refusals().isEmpty() && (!plan.writes().isEmpty() || plan.needsPause()) && !dryRun) {
-      context.print(RecoverTexts.failures(plan.refusals()));
-    }
-  }
-
-  private Outcome askAndWrite(
-      RecoveryRequest request,
-      RecoveryPlan plan,
-      TemporarySnapshot file,
-      Optional<PausePlan> pausePlan)
-      throws IOException, InterruptedException {
-    boolean writes = !dryRun && !plan.writes().isEmpty();
-    if (writes
-        && !context.confirms(
-            "Write %s to %s?"
-                .formatted(RecoverTexts.subject(plan), vault.addresses().getFirst()))) {
-      context.print("Nothing was changed.");
-      return new Outcome(plan.absent(), false, true);
-    }
-    if (!dryRun && pausePlan.isPresent()) {
-      pause.confirm(pausePlan.get());
-    }
-    // The pause comes first, because aliases need their login methods, and the pause needs the
-    // rate limits as they were in the plan.
-    boolean paused = !dryRun && pausePlan.isPresent();
-    boolean complete = !paused || pause.run(logIn(), pausePlan.orElseThrow());
-    if (writes) {
-      complete &= write(request, plan, file);
-    } else {
-      Optional.of(RecoverTexts.remaining(plan))
-          .filter(text -> paused && !text.isEmpty())
-          .ifPresent(context::print);
+    if (plan.writesAnything() && plan.obstacles().isEmpty() && !dryRun) {
       if (!plan.refusals().isEmpty()) {
-        context.note(RecoverTexts.failures(plan.refusals()));
-        complete = false;
+        context().print(RecoverTexts.failures(plan.refusals()));
+      }
+      if (!plan.problems().isEmpty()) {
+        context().print(RecoverTexts.problems(plan));
       }
     }
-    if (dryRun) {
-      context.print(CommandContext.DRY_RUN);
+    if (run.pause().isPresent()) {
+      context()
+          .print(
+              RecoverTexts.pause(plan, takenAt)
+                  + PauseTexts.plan(run.pause().get(), opened.isAuthentic()));
     }
-    return new Outcome(plan.absent(), complete, false);
   }
 
-  private boolean write(RecoveryRequest request, RecoveryPlan plan, TemporarySnapshot file)
-      throws IOException, InterruptedException {
-    RecoveryResult result =
-        new Recovery(request, plan, Polling.REAL_TIME)
-            .run(file.count("Writing", Optional.of(plan.writes().size())));
-    file.endCount();
-    if (result.interrupted()) {
-      throw new InterruptedException("Interrupted. " + RecoverTexts.rest(plan, result));
+  private Outcome askAndWrite(PreparedRun run) throws IOException, InterruptedException {
+    RecoveryPlan plan = run.plan();
+    if (dryRun || !plan.obstacles().isEmpty()) {
+      boolean complete = run.reportFailures();
+      if (dryRun) {
+        context().print(CommandContext.DRY_RUN);
+      }
+      // After an obstacle, no older snapshot may be written either.
+      return new Outcome(plan.absent(), complete, !plan.obstacles().isEmpty());
     }
-    context.print(RecoverTexts.result(plan, result));
-    if (!result.failures().isEmpty()) {
-      context.note(
-          (RecoverTexts.failures(result.failures()) + "\n" + RecoverTexts.rest(plan, result))
-              .strip());
+    // An item needs the same answer whether or not it has moved into the pause.
+    boolean needsYes = !plan.writes().isEmpty() || plan.pauseReplacesApi();
+    if (needsYes
+        && !context()
+            .confirms("Write %s to %s?".formatted(RecoverTexts.subject(plan), access.address()))) {
+      context().print("Nothing was changed.");
+      return new Outcome(plan.absent(), false, true);
     }
-    return result.failures().isEmpty();
+    if (run.pause().isPresent()) {
+      pause.confirm(run.pause().get().target(), "pause this cluster");
+    }
+    return new Outcome(plan.absent(), run.write(pause), false);
   }
 }

@@ -2,64 +2,139 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
-import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
 import vaultsnapshot.recovery.recover.RecoveryResult;
-import vaultsnapshot.recovery.recover.online.Difference;
 import vaultsnapshot.recovery.recover.online.MissingEngine;
-import vaultsnapshot.recovery.recover.paused.MergedItem;
+import vaultsnapshot.recovery.recover.plan.Decision.Action;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
-/** The texts for the items that {@code recover} writes through the API. They show no values. */
+/** The texts for the plan and the result of {@code recover}. They show no values. */
 final class RecoverTexts {
   /** With more characters, each remark on an item gets a line. */
   private static final int MAX_REMARKS = 80;
 
+  static final String EXACT_KEEPS_IDS =
+      "To keep the old IDs, add --exact. That pauses Vault's clients, and needs an administrator's token.";
+
   private RecoverTexts() {}
 
+  /** Returns whether the plan has more than whole engines, which {@link #pause} lists. */
+  static boolean hasItems(RecoveryPlan plan) {
+    return plan.same() > 0 || plan.decisions().size() > plan.pause().engines().size();
+  }
+
   static String plan(RecoveryPlan plan) {
-    StringBuilder text = new StringBuilder();
-    for (MissingEngine engine : plan.missingEngines()) {
-      text.append(
-          "Your token sees no secrets engine at %s. It will be enabled again, as with:\n  %s\n"
-              .formatted(Printable.line(engine.shownPath()), engine.command()));
-    }
-    Set<String> paused = plan.merged().stream().map(MergedItem::path).collect(Collectors.toSet());
-    text.append(leftOut(plan))
-        .append(list("Missing in Vault", plan.items(Action.ADD), paused))
-        .append(list("Different, and will be replaced", plan.items(Action.REPLACE), paused))
+    Map<String, Difference> missing = plan.items(Action.ADD);
+    plan.pause()
+        .engines()
+        .forEach(engine -> missing.remove(plan.request().show(engine.fullPath())));
+    StringBuilder text = new StringBuilder(engines(plan));
+    text.append(list("Missing in Vault", missing, plan.paused()))
+        .append(list("Different, and will be replaced", plan.items(Action.REPLACE), plan.paused()))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
         .append(lost(plan.lostFields()))
         .append("The same: ")
         .append(plan.same());
-    if (plan.writes().isEmpty() && !plan.needsPause()) {
+    if (!plan.writesAnything()) {
       text.append("\nNothing was changed.");
-      if (plan.items(Action.KEEP).isEmpty()
-          && plan.refusals().isEmpty()
-          && plan.lostFields().isEmpty()) {
+      if (plan.decisions().values().stream()
+          .allMatch(decision -> decision.action() == Action.EXPIRES)) {
         text.append(" For older values, choose an earlier snapshot with --snapshot.");
       }
     }
     return text.toString();
   }
 
-  /** Returns all single items that the plan writes, for the question. */
+  /** Returns whole lines about the engines that get items through the API. */
+  static String engines(RecoveryPlan plan) {
+    StringBuilder text = new StringBuilder();
+    for (MissingEngine engine : plan.online().missingEngines()) {
+      text.append(
+          "Your token sees no secrets engine at %s. It will be enabled again, as with:\n  %s\n"
+              .formatted(Printable.line(engine.shownPath()), engine.command()));
+    }
+    for (String path : plan.online().successors()) {
+      text.append(
+          "%s is another engine than in the snapshot. Your token sees the old one nowhere, so this one gets its items.\n"
+              .formatted(Printable.line(path)));
+    }
+    return text + leftOut(plan);
+  }
+
+  /** Returns whole lines about what comes back in the pause. */
+  static String pause(RecoveryPlan plan, Instant takenAt) {
+    StringBuilder text = new StringBuilder();
+    if (!plan.pause().engines().isEmpty()) {
+      text.append("These come back as a whole, as they were at %s:\n".formatted(takenAt));
+    }
+    for (Engine engine : plan.pause().engines()) {
+      String path = plan.request().show(engine.fullPath());
+      List<String> remarks =
+          Objects.requireNonNull(plan.decisions().get(path)).difference().remarks();
+      String line =
+          "  %s (%s)%s"
+              .formatted(
+                  path,
+                  engine.mount().type(),
+                  remarks.isEmpty() ? "" : ": " + String.join(", ", remarks));
+      text.append(Printable.line(line)).append('\n');
+    }
+    text.append(wholeEngineWarnings(plan));
+    if (!plan.pause().items().isEmpty()) {
+      text.append(
+          "Vault's API can't write the items with [pause] exactly, so the clients must pause.\n");
+    }
+    return text.toString();
+  }
+
+  static String wholeEngineWarnings(RecoveryPlan plan) {
+    List<Engine> engines = plan.pause().engines();
+    if (engines.isEmpty()) {
+      return "";
+    }
+    String text =
+        "Whole engines lack the revocations and key versions from after the snapshot, so use the last one before they were disabled. Users, secret IDs and certificates that were deleted or revoked after it work again. Leases and tokens that Vault deleted with them don't come back.\n";
+    return engines.stream().anyMatch(engine -> engine.mount().type().equals("database"))
+        ? text
+            + "If a database's root password was changed since then, the engine can't log in until you set it again. Static roles are rotated afterwards.\n"
+        : text;
+  }
+
+  static String offerOfPause(RecoveryPlan plan) {
+    return "Through Vault's API, these get new IDs, and what names the old ones stops working: %s\nA pause keeps the IDs. Vault's clients then get errors for a moment, and you need an administrator's token. Plan with a pause?"
+        .formatted(Printable.line(Problems.firstOf(plan.withNewIds(), ", ")));
+  }
+
+  static String problems(RecoveryPlan plan) {
+    Map<String, String> reasons = new TreeMap<>();
+    plan.problems().forEach((path, texts) -> reasons.put(path, String.join("\n", texts)));
+    return byReason("These should work, and won't: " + reasons.size(), reasons);
+  }
+
+  static String obstacles(RecoveryPlan plan) {
+    return byReason("Nothing was changed, because this is in the way:", plan.obstacles());
+  }
+
+  /** Returns all that the plan writes, for the question. */
   static String subject(RecoveryPlan plan) {
-    return subject(
-        Stream.concat(plan.writes().keySet().stream(), plan.merged().stream().map(MergedItem::path))
-            .toList());
+    return subject(Stream.concat(plan.writes().keySet().stream(), plan.paused().stream()).toList());
   }
 
   static String subject(Collection<String> paths) {
@@ -81,7 +156,9 @@ final class RecoverTexts {
                 + count(plan, result),
             leftOut(plan),
             unchanged(plan, result.expiring()) + lost(result.lostFields()),
-            plan.hasFolder() ? earlier : "")
+            plan.hasFolder() && !plan.request().may(RecoveryRequest.Permission.PREFER_ORIGINALS)
+                ? earlier
+                : "")
         .strip();
   }
 
@@ -93,12 +170,16 @@ final class RecoverTexts {
             .formatted(count(plan, result));
   }
 
-  /** Lists the paths. Those with the same reason stand together. */
   static String failures(Map<String, String> reasons) {
+    return byReason("Not recovered: " + reasons.size(), reasons);
+  }
+
+  /** Lists the paths. Those with the same reason stand together. */
+  private static String byReason(String title, Map<String, String> reasons) {
     Map<String, List<String>> byReason = new TreeMap<>();
     reasons.forEach(
         (path, reason) -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(path));
-    StringBuilder text = new StringBuilder("Not recovered: " + reasons.size());
+    StringBuilder text = new StringBuilder(title);
     byReason.forEach((reason, paths) -> {
       paths.forEach(path -> text.append("\n  ").append(Printable.line(path)));
       text.append("\n    ").append(Printable.lines(reason).replace("\n", "\n    "));
@@ -155,18 +236,20 @@ final class RecoverTexts {
 
   private static String leftOut(RecoveryPlan plan) {
     StringBuilder text = new StringBuilder();
-    plan.losses()
+    plan.online()
+        .losses()
         .forEach((engine, lost) ->
             text.append(
                 "%s comes back without %s. In the snapshot's own cluster, --whole brings back everything, while the engine is still disabled or empty.\n"
                     .formatted(Printable.line(engine), lost)));
-    if (!plan.uncompared().isEmpty()) {
+    if (!plan.online().uncompared().isEmpty()) {
       text.append(
-          "Not compared, because recovering them would pause Vault's clients. If 'diff' shows a change there, type its path:\n");
-      plan.uncompared()
+          "Not compared, because recovering them would pause Vault's clients. If 'diff' shows a change there, type its path, or add --exact:\n");
+      plan.online()
+          .uncompared()
           .forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
     }
-    List<String> deleted = plan.alreadyDeleted();
+    List<String> deleted = plan.online().alreadyDeleted();
     if (!deleted.isEmpty()) {
       text.append(
           "Skipped, because they were already deleted in the snapshot. To recover one, type its path:\n");
@@ -179,7 +262,12 @@ final class RecoverTexts {
     StringBuilder text =
         new StringBuilder(items.isEmpty() ? "" : title + ": " + items.size() + "\n");
     items.forEach((path, difference) -> {
-      List<String> remarks = difference.remarks().stream().map(Printable::line).toList();
+      // An item can differ only in what can't be written.
+      boolean hasOnlyProblems =
+          difference.remarks().isEmpty() && difference.state() == Difference.State.SAME;
+      List<String> remarks =
+          (hasOnlyProblems ? difference.problems() : difference.remarks())
+              .stream().map(Printable::line).toList();
       String between = String.join(", ", remarks).length() > MAX_REMARKS ? "\n    " : ", ";
       text.append("  ")
           .append(Printable.line(path))

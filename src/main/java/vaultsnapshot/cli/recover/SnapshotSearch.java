@@ -13,8 +13,9 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.discovery.SealStatus;
-import vaultsnapshot.recovery.recover.online.RecoveryRequest;
-import vaultsnapshot.recovery.recover.online.Selection;
+import vaultsnapshot.recovery.recover.online.KvAdvice;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
@@ -25,17 +26,21 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
  * @param argument selects the first snapshot
  * @param presentKeys if present, they open all snapshots, also those from before a rekey
  */
-record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapshot> presentKeys)
+record SnapshotSearch(
+    RecoverDialog dialog, String argument, SealStatus cluster, Optional<OpenSnapshot> presentKeys)
     implements AutoCloseable {
-  static SnapshotSearch of(RecoverDialog dialog, String argument, boolean withPresentKeys)
+  static SnapshotSearch of(
+      RecoverDialog dialog, String argument, SealStatus cluster, boolean withPresentKeys)
       throws IOException, InterruptedException {
     return new SnapshotSearch(
-        dialog, argument, withPresentKeys ? Optional.of(dialog.presentKeys()) : Optional.empty());
+        dialog,
+        argument,
+        cluster,
+        withPresentKeys ? Optional.of(dialog.access().presentKeys()) : Optional.empty());
   }
 
   /** Returns whether everything came back. */
-  boolean recover(RecoveryRequest request, SealStatus cluster)
-      throws IOException, InterruptedException {
+  boolean recover(RecoveryRequest request) throws IOException, InterruptedException {
     CommandContext context = dialog.context();
     Outcome outcome;
     String location;
@@ -43,16 +48,20 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
       location = file.location();
       SealedSnapshot sealed = file.read();
       Optional<String> advice =
-          file.isFrom(cluster.clusterId()) ? request.adviceFor(sealed.takenAt()) : Optional.empty();
+          file.isFrom(cluster.clusterId())
+              ? KvAdvice.find(request, sealed.takenAt())
+              : Optional.empty();
       if (advice.isPresent()) {
-        context.print(request.selections().getFirst().path() + ": " + advice.get());
+        context.print(
+            request.show(request.selection().paths().getFirst().path()) + ": " + advice.get());
         context.print("Then run this command again, to compare the secret's settings too.");
         return false;
       }
       try (OpenSnapshot opened = unseal(file, sealed)) {
-        RecoverTexts.otherCluster(opened, cluster, dialog.vault().addresses().getFirst())
-            .ifPresent(context::print);
-        outcome = dialog.recover(request, file, sealed, opened);
+        Optional<String> otherCluster =
+            RecoverTexts.otherCluster(opened, cluster, dialog.access().address());
+        otherCluster.ifPresent(context::print);
+        outcome = dialog.recover(request, file, opened, otherCluster.isEmpty());
         outcome.absent().values().forEach(context::note);
         if (!outcome.absent().isEmpty()
             && context.namespace().isEmpty()
@@ -62,16 +71,17 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
         }
       }
     }
-    List<Selection> absent = List.copyOf(outcome.absent().keySet());
+    List<WantedPath> absent = List.copyOf(outcome.absent().keySet());
     return !outcome.declined()
-        && (absent.isEmpty() || searchOlder(request.with(absent), location))
+        && (absent.isEmpty()
+            || searchOlder(request.with(request.selection().with(absent)), location))
         && outcome.complete();
   }
 
   private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
       throws IOException, InterruptedException {
     if (presentKeys.isPresent()) {
-      return dialog.unsealer().unsealWith(sealed, presentKeys.get());
+      return dialog.access().unsealer().unsealWith(sealed, presentKeys.get());
     }
     Optional<String> otherKey =
         SealKeyChange.describe(dialog.context(), file.location(), sealed.seal());
@@ -81,7 +91,7 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
         && !dialog.context().confirms(otherKey.get() + "\nUse this snapshot?")) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }
-    return dialog.unsealer().unseal(sealed);
+    return dialog.access().unsealer().unseal(sealed);
   }
 
   /**
@@ -107,17 +117,19 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
     if (!context.confirms("Search %s, the newest first?".formatted(older.describe()))) {
       return false;
     }
-    List<Selection> absent = new ArrayList<>(request.selections());
+    List<WantedPath> absent = new ArrayList<>(request.selection().paths());
     List<Outcome> outcomes = new ArrayList<>();
     older.search(key -> {
-      Optional<Outcome> outcome = recoverFromOlder(request.with(List.copyOf(absent)), key);
+      Optional<Outcome> outcome =
+          recoverFromOlder(request.with(request.selection().with(absent)), key);
       outcome.ifPresent(outcomes::add);
       outcome.ifPresent(read -> absent.retainAll(read.absent().keySet()));
       return absent.isEmpty() || outcome.filter(Outcome::declined).isPresent();
     });
-    for (Selection each : absent) {
-      String hint = each.path().matches("[^/]+/?") ? ". For a login method, begin with auth/." : "";
-      context.note("None of the searched snapshots has " + each.path() + hint);
+    for (WantedPath each : absent) {
+      String path = request.show(each.path());
+      String hint = path.matches("[^/]+/?") ? ". For a login method, begin with auth/." : "";
+      context.note("None of the searched snapshots has " + path + hint);
     }
     return absent.isEmpty() && outcomes.stream().allMatch(Outcome::complete);
   }
@@ -130,7 +142,12 @@ record SnapshotSearch(RecoverDialog dialog, String argument, Optional<OpenSnapsh
       SealedSnapshot sealed = file.read();
       try (OpenSnapshot opened = unseal(file, sealed)) {
         read = true;
-        return Optional.of(dialog.recover(request, file, sealed, opened));
+        return Optional.of(
+            dialog.recover(
+                request,
+                file,
+                opened,
+                RecoverTexts.otherCluster(opened, cluster, dialog.access().address()).isEmpty()));
       }
     } catch (ExplainedException failure) {
       if (read) {

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.cluster;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -7,11 +8,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.snapshot.edit.LostMount;
+import vaultsnapshot.recovery.snapshot.Engine;
 
 /**
  * Checks the nodes that aren't active. Those of OpenBao answer reads themselves, and keep their
@@ -31,13 +34,25 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
    */
   public record Problem(String node, boolean answers) {}
 
+  /** What a node must answer: the value of a field at a path. */
+  public record Expected(String namespace, String path, String field, String id) {
+    /** A node can still have another engine at the same path. */
+    public static Expected of(Engine engine) {
+      return new Expected(
+          engine.namespace(),
+          "sys/internal/ui/mounts/" + engine.mount().path(),
+          "uuid",
+          engine.uuid());
+    }
+  }
+
   /** Returns the nodes that can't be asked. */
   public List<Problem> findSilent() throws IOException, InterruptedException {
     return check(List.of());
   }
 
-  /** Returns the nodes that can't be asked, are still paused, or lack one of these mounts. */
-  public List<Problem> check(List<LostMount> mounts) throws IOException, InterruptedException {
+  /** Returns the nodes that can't be asked, are still paused, or lack something of this. */
+  public List<Problem> check(List<Expected> expected) throws IOException, InterruptedException {
     List<Problem> problems = new ArrayList<>();
     for (Map.Entry<String, URI> standby : target.standbys().entrySet()) {
       URI address = standby.getValue();
@@ -47,7 +62,7 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
       DataApi api = cluster.at(cluster.node().withAddress(address)).data("").within(ANSWER_LIMIT);
       if (!ownAddress || !isUnsealed(address)) {
         problems.add(new Problem(name, false));
-      } else if (!polling.until(CATCHING_UP, () -> serves(api, mounts))) {
+      } else if (!polling.until(CATCHING_UP, () -> serves(api, expected))) {
         problems.add(new Problem(name, true));
       }
     }
@@ -63,14 +78,16 @@ public record Standbys(VaultSession cluster, TargetCluster target, Polling polli
     }
   }
 
-  private static boolean serves(DataApi api, List<LostMount> mounts)
+  private static boolean serves(DataApi api, List<Expected> all)
       throws VaultException, InterruptedException {
-    for (LostMount lost : mounts) {
-      // One request from each address passes a pause.
+    for (Expected expected : all) {
+      // One request from each address passes a pause, so each is sent twice.
       for (int i = 0; i < 2; i++) {
-        if (api.in(lost.namespace())
-            .read("sys/internal/ui/mounts/" + lost.mount().path())
-            .isEmpty()) {
+        Optional<JsonObject> answer = api.in(expected.namespace()).read(expected.path());
+        if (answer.isEmpty()
+            || !Json.text(answer.get(), expected.field())
+                .orElse(expected.id())
+                .equals(expected.id())) {
           return false;
         }
       }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
  * The options that only Vault or only OpenBao has, and what happens to them in the other product.
@@ -225,7 +226,7 @@ public final class ProductOptions {
    */
   private static Predicate<JsonObject> isSet(String field, String... neutral) {
     return json ->
-        StoredFields.isSet(json.get(field))
+        Fields.isSet(json.get(field))
             && Json.text(json, field).filter(List.of(neutral)::contains).isEmpty();
   }
 

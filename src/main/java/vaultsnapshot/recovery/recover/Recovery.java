@@ -11,14 +11,22 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
-import vaultsnapshot.recovery.recover.online.Difference;
-import vaultsnapshot.recovery.recover.online.Difference.State;
-import vaultsnapshot.recovery.recover.online.Item;
+import vaultsnapshot.recovery.recover.online.LiveEngine;
 import vaultsnapshot.recovery.recover.online.MissingEngine;
-import vaultsnapshot.recovery.recover.online.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.Decision;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.ItemSource;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 
-/** Writes the items of a confirmed plan through the API, and checks each. */
+/**
+ * Writes the items of a confirmed plan through the API. It compares each again, writes it only if
+ * it is still as in the plan, and checks it afterwards.
+ */
 public final class Recovery {
   /** A standby of OpenBao answers reads itself, and shows a write a moment later. */
   private static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
@@ -31,13 +39,13 @@ public final class Recovery {
   private final Map<String, Difference> expiring;
   private final Map<String, List<String>> lostFields;
 
-  public Recovery(RecoveryRequest request, RecoveryPlan plan, Polling polling) {
-    this.request = request;
+  public Recovery(RecoveryPlan plan, Polling polling) {
+    this.request = plan.request();
     this.plan = plan;
     this.polling = polling;
     this.lostFields = new ConcurrentSkipListMap<>(plan.lostFields());
     this.failures = new ConcurrentSkipListMap<>(plan.refusals());
-    this.expiring = new ConcurrentSkipListMap<>(plan.items(RecoveryPlan.Action.EXPIRES));
+    this.expiring = new ConcurrentSkipListMap<>(plan.items(Decision.Action.EXPIRES));
   }
 
   /**
@@ -49,10 +57,14 @@ public final class Recovery {
    */
   public RecoveryResult run(IntConsumer progress) throws IOException {
     try {
-      for (PlannedEngine engine : plan.engines()) {
-        engine.requireUnchanged();
+      for (LiveEngine engine : plan.online().engines()) {
+        if (!engine.isUnchanged()) {
+          throw new ExplainedException(
+              "The engine %s has changed since you started. Run the command again."
+                  .formatted(Printable.line(request.show(engine.fullPath()))));
+        }
       }
-      for (MissingEngine engine : plan.missingEngines()) {
+      for (MissingEngine engine : plan.online().missingEngines()) {
         engine.enable();
       }
       writeAll(progress);
@@ -64,49 +76,57 @@ public final class Recovery {
 
   private void writeAll(IntConsumer progress) throws IOException, InterruptedException {
     Map<String, Difference> open = new ConcurrentSkipListMap<>(plan.writes());
+    String unwritten = "It has changed since you started. Run the command again.";
     try {
-      for (SelectedItems source : plan.sources()) {
-        source.forEach((item, target) -> {
-          Difference confirmed = open.remove(target);
-          if (confirmed != null) {
-            write(item, target, confirmed);
-            progress.accept(recovered.size());
-          }
-        });
+      for (ItemSource source : plan.online().sources()) {
+        source
+            .reader()
+            .forEach((fullPath, compare) -> {
+              String path = request.show(fullPath);
+              Difference planned = open.remove(path);
+              if (planned != null) {
+                write(path, compare, planned);
+                progress.accept(recovered.size());
+              }
+            });
       }
     } catch (ExplainedException outage) {
-      // This includes the writes that were under way.
-      plan.writes().keySet().stream()
-          .filter(path -> !recovered.contains(path))
-          .forEach(path -> failures.putIfAbsent(path, outage.getMessage()));
+      unwritten = outage.getMessage();
+    }
+    // After an outage, this includes the writes that were under way.
+    for (String path : plan.writes().keySet()) {
+      if (!recovered.contains(path)) {
+        failures.putIfAbsent(path, unwritten);
+      }
     }
   }
 
-  private void write(Item item, String path, Difference confirmed)
+  private void write(String path, Task<LiveComparison> compare, Difference planned)
       throws IOException, InterruptedException {
     try {
-      boolean inNewEngine =
-          plan.missingEngines().stream().anyMatch(engine -> path.startsWith(engine.shownPath()));
-      Difference now = inNewEngine ? confirmed : item.comparison().compare(path);
+      LiveComparison now = compare.run();
+      Difference left = now.difference();
       // An earlier item can have put it right.
-      if (!now.equals(confirmed) && now.state() != State.SAME) {
-        failures.put(path, "It has changed since you started. Run the command again.");
+      if (left.state() != State.SAME) {
+        if (!isAsPlanned(path, left, planned)) {
+          return;
+        }
+        now.write().run();
+        left = awaitSame(compare);
+      }
+      if (left.state() != State.SAME) {
+        String rest =
+            left.state() == State.MISSING ? "it is missing" : String.join(", ", left.remarks());
+        failures.put(path, "Vault accepted it, but it still differs: " + rest);
         return;
       }
-      Difference left = now.state() == State.SAME ? now : writeAndCompare(item, path);
-      if (left.state() == State.SAME) {
-        recovered.add(path);
-        if (!left.lost().isEmpty()) {
-          lostFields.put(path, left.losing(confirmed.lost()).lost());
-        }
-        left.remarks().forEach(_ -> expiring.put(path, left));
-      } else {
-        failures.put(
-            path,
-            "Vault accepted it, but it still differs: "
-                + (left.state() == State.MISSING
-                    ? "it is missing"
-                    : String.join(", ", left.remarks())));
+      recovered.add(path);
+      // An item with a new ID now looks as if somebody had created it again.
+      if (!left.lost().isEmpty() && !left.marks().contains(Difference.Mark.CREATED_AGAIN)) {
+        lostFields.put(path, planned.losing(left.lost()).lost());
+      }
+      if (!left.remarks().isEmpty()) {
+        expiring.put(path, left);
       }
     } catch (ExplainedException failure) {
       failures.put(path, failure.getMessage());
@@ -114,18 +134,25 @@ public final class Recovery {
     }
   }
 
-  private Difference writeAndCompare(Item item, String path)
+  /** In an engine that this run has enabled, the plan saw nothing, so nothing may be there. */
+  private boolean isAsPlanned(String path, Difference now, Difference planned) {
+    boolean isInNewEngine =
+        plan.online().missingEngines().stream()
+            .anyMatch(engine -> path.startsWith(engine.shownPath()));
+    return isInNewEngine ? now.state() == State.MISSING : now.isAsIn(planned);
+  }
+
+  private Difference awaitSame(Task<LiveComparison> compare)
       throws IOException, InterruptedException {
-    item.write().accept(path);
     AtomicReference<Difference> last = new AtomicReference<>(Difference.MISSING);
     boolean same =
         polling.until(
             STANDBY_DELAY,
             () -> {
-              last.set(item.comparison().compare(path));
+              last.set(compare.run().difference());
               return last.get().state() == State.SAME;
             });
     // This also reports the errors that the polling ignores.
-    return same ? last.get() : item.comparison().compare(path);
+    return same ? last.get() : compare.run().difference();
   }
 }

@@ -3,68 +3,47 @@ package vaultsnapshot.recovery.recover;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.recover.online.Difference;
-import vaultsnapshot.recovery.recover.online.MissingEngine;
-import vaultsnapshot.recovery.recover.online.RecoveryRequest;
-import vaultsnapshot.recovery.recover.online.Selection;
-import vaultsnapshot.recovery.recover.paused.MergedItem;
-import vaultsnapshot.recovery.recover.paused.PausePlan;
+import vaultsnapshot.recovery.recover.online.OnlinePlan;
+import vaultsnapshot.recovery.recover.paused.PauseContent;
 import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.recover.plan.Decision;
+import vaultsnapshot.recovery.recover.plan.Decision.Action;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.edit.LostMount;
 
 /**
- * What {@code recover} will do with one snapshot. It contains paths and differences, but no values.
+ * What a recovery will do with one snapshot. Its paths are as the user types them.
  *
- * @param decisions what happens to each item, by its path in the live cluster
+ * @param decisions what happens to each item that differs
  * @param same the number of items that Vault already has
- * @param missingEngines the engines that are enabled again first
- * @param engines the other engines that get items through the API
- * @param losses what the API can't bring back, by the path of an engine that was disabled
- * @param wholeMounts the engines and login methods that need a {@link PausePlan}
- * @param merged the single items that need one too
- * @param absent the paths that the snapshot doesn't have, with explanations
- * @param uncompared the paths in selected folders that would need a pause, and weren't typed
- * @param sources reads the items again, because there can be too many for memory
+ * @param paused the paths of what is written in the pause
+ * @param pauseReplacesApi whether the pause writes items that otherwise need no pause
+ * @param obstacles what must be cleared first. While there is any, nothing is written
+ * @param absent the complete paths that the snapshot doesn't have, with explanations
  */
 public record RecoveryPlan(
+    RecoveryRequest request,
     Map<String, Decision> decisions,
     int same,
-    List<MissingEngine> missingEngines,
-    List<PlannedEngine> engines,
-    Map<String, String> losses,
-    List<LostMount> wholeMounts,
-    List<MergedItem> merged,
-    Map<Selection, String> absent,
-    List<String> uncompared,
-    List<SelectedItems> sources) {
-  public enum Action {
-    ADD,
-    REPLACE,
-    /** It differs, but the user hasn't asked to replace it. */
-    KEEP,
-    /** It is the same, apart from fields that Vault can't get. */
-    NONE,
-    /** It is the same, but Vault will delete it. */
-    EXPIRES,
-    /** It can't be written. The remark says why. */
-    REFUSE
-  }
-
-  public record Decision(Action action, Difference difference) {
-    boolean writes() {
-      return action == Action.ADD || action == Action.REPLACE;
-    }
-  }
+    Set<String> paused,
+    boolean pauseReplacesApi,
+    OnlinePlan online,
+    PauseContent pause,
+    Map<String, String> obstacles,
+    Map<WantedPath, String> absent) {
 
   /**
    * Compares the snapshot with the live cluster, and changes nothing.
    *
-   * @param cluster is only read if a path needs a pause, and then several times
+   * @param cluster is only read if a path needs a pause, or {@code --exact} allows one
    * @param compared receives the number of compared items
    */
   public static RecoveryPlan of(
@@ -73,9 +52,7 @@ public record RecoveryPlan(
       Task<PresentCluster> cluster,
       IntConsumer compared)
       throws IOException, InterruptedException {
-    PlanBuilder plan = new PlanBuilder(request, compared);
-    new PathPlanner(request, snapshot, plan, cluster).chooseAll();
-    return plan.build();
+    return new Planner(request, snapshot, cluster, compared).plan();
   }
 
   /** Returns the items with this action, sorted by their paths. */
@@ -86,12 +63,24 @@ public record RecoveryPlan(
   /** Returns the items that are written through the API. */
   public Map<String, Difference> writes() {
     Map<String, Difference> writes = select(Decision::writes);
-    merged.forEach(item -> writes.remove(item.path()));
+    writes.keySet().removeAll(paused);
     return writes;
   }
 
   public boolean needsPause() {
-    return !wholeMounts.isEmpty() || !merged.isEmpty();
+    return !pause.isEmpty();
+  }
+
+  public boolean writesAnything() {
+    return decisions.values().stream().anyMatch(Decision::writes);
+  }
+
+  /** Returns the items that get new IDs, which a pause would avoid. */
+  public Set<String> withNewIds() {
+    return select(decision ->
+            decision.promisesItem()
+                && decision.difference().marks().contains(Difference.Mark.NEW_ID))
+        .keySet();
   }
 
   private Map<String, Difference> select(Predicate<Decision> wanted) {
@@ -104,15 +93,22 @@ public record RecoveryPlan(
     return items;
   }
 
-  /** Returns the stored fields that Vault won't have, by the paths of their items. */
+  /** Returns what stays different on purpose, by the paths of the items. */
   public Map<String, List<String>> lostFields() {
-    Map<String, List<String>> fields = new TreeMap<>();
-    select(decision ->
-            !decision.difference().lost().isEmpty()
-                && decision.action() != Action.REFUSE
-                && decision.action() != Action.KEEP)
-        .forEach((path, difference) -> fields.put(path, difference.lost()));
-    return fields;
+    return ofPromisedItems(Difference::lost);
+  }
+
+  /** Returns what should work afterwards and won't, by the paths of the items. */
+  public Map<String, List<String>> problems() {
+    return ofPromisedItems(Difference::problems);
+  }
+
+  private Map<String, List<String>> ofPromisedItems(Function<Difference, List<String>> part) {
+    Map<String, List<String>> texts = new TreeMap<>();
+    select(Decision::promisesItem)
+        .forEach((path, difference) -> texts.put(path, part.apply(difference)));
+    texts.values().removeIf(List::isEmpty);
+    return texts;
   }
 
   /** Returns why each of these items can't come back. */
@@ -123,18 +119,14 @@ public record RecoveryPlan(
     return reasons;
   }
 
-  /** Returns the secrets that are skipped. People delete secrets on purpose, too. */
-  public List<String> alreadyDeleted() {
-    return sources.stream().flatMap(SelectedItems::deleted).toList();
-  }
-
-  /** Returns whether any item was compared. */
-  public boolean hasItems() {
-    return same > 0 || !decisions.isEmpty();
-  }
-
   /** Returns whether a folder was selected, which may have had more items earlier. */
   public boolean hasFolder() {
-    return sources.stream().anyMatch(source -> source.selection().isFolder());
+    return request.selection().paths().stream().anyMatch(WantedPath::isFolder);
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "plan of a recovery";
   }
 }

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.recovery.recover.online.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference;
 
 /**
  * What {@link Recovery} has written.

@@ -2,12 +2,13 @@
  * Plans how each path comes back from a snapshot, and writes those that need no pause.
  *
  * <ol>
- *   <li>{@code PathPlanner} chooses one of three ways for each path that the user has typed.
- *   <li>{@code ApiPlanner} finds the items that Vault's API can write, and {@code RecordPlanner}
- *       those that come back as their stored records. A whole engine needs no search.
- *   <li>{@code PlanBuilder} decides for each item whether to add, replace, keep or refuse it. The
- *       result is a {@code RecoveryPlan}.
- *   <li>{@code Recovery} writes the items of the API. The package {@code pause} writes the others.
+ *   <li>{@code Planner} lists the steps. {@code Router} gives each typed path its {@code Route}.
+ *   <li>The package {@code records} compares what comes back in a pause, and {@code online} what
+ *       Vault's API writes. Both put their decisions into the types of {@code plan}.
+ *   <li>{@code references} refuses what would break a working reference. The result is a {@code
+ *       RecoveryPlan}.
+ *   <li>After the user has agreed, {@code paused} writes the records, and {@code Recovery} the
+ *       items of the API.
  * </ol>
  */
 @NullMarked

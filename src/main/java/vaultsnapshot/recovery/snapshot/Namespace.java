@@ -155,16 +155,25 @@ public final class Namespace {
     return read(folderOf(engine), keys);
   }
 
-  /**
-   * Fails if the server was removing the mount's entries, which it does one by one. Call it before
-   * you treat them as all that there were.
-   */
+  /** Fails in the case of {@link #whyIncomplete}. */
   public void requireComplete(Mount mount) throws MissingFromSnapshotException {
-    if (mount.isHalfRemoved() || isAlsoInAnotherNamespace(mount)) {
-      throw new MissingFromSnapshotException(
-          "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot, or type the paths of single items."
-              .formatted(Printable.line((path.isEmpty() ? "" : path + "/") + mount.path())));
+    Optional<String> reason = whyIncomplete(mount);
+    if (reason.isPresent()) {
+      throw new MissingFromSnapshotException(reason.get());
     }
+  }
+
+  /**
+   * Says if the server was removing the mount's entries, which it does one by one. Ask before you
+   * treat them as all that there were.
+   */
+  public Optional<String> whyIncomplete(Mount mount) {
+    if (!mount.isHalfRemoved() && !isAlsoInAnotherNamespace(mount)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot, or type the paths of single items."
+            .formatted(Printable.line(new Engine(path, mount).fullPath())));
   }
 
   /** OpenBao lists a mount in both namespaces while it moves the entries between them. */
@@ -195,14 +204,14 @@ public final class Namespace {
 
   private Map<String, JsonObject> read(String prefix, Pattern keys) throws IOException {
     Map<String, JsonObject> entries = new TreeMap<>();
-    try (EntryReader reader = open()) {
-      while (reader.next(prefix)) {
-        String name = reader.key().substring(prefix.length());
-        if (keys.matcher(name).matches()) {
-          entries.put(name, StoredJson.parse(reader.key(), decrypt(reader)));
-        }
-      }
-    }
+    snapshot.scan(
+        List.of(prefix),
+        (key, content) -> {
+          String name = key.substring(prefix.length());
+          if (keys.matcher(name).matches()) {
+            entries.put(name, StoredJson.parse(key, content.read()));
+          }
+        });
     return entries;
   }
 }

@@ -2,8 +2,11 @@ package vaultsnapshot.recovery.snapshot;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +66,11 @@ public record OpenSnapshot(
         unwrapper,
         seals,
         isAuthentic);
+  }
+
+  /** Returns the same snapshot in another form of its archive. The caller closes both. */
+  public OpenSnapshot readingFrom(SealedSnapshot.Archive other) {
+    return keysFor(other, entries, isAuthentic);
   }
 
   /** Encrypts as the cluster's seal does. A spare key can't do that. */
@@ -189,5 +197,47 @@ public record OpenSnapshot(
     Arrays.fill(sealKey, (byte) 0);
     unsealKeys.forEach(key -> Arrays.fill(key, (byte) 0));
     keyring.close();
+  }
+
+  /** Receives records, one at a time. */
+  @FunctionalInterface
+  public interface Visitor {
+    void accept(String key, Content<byte[]> content) throws IOException;
+  }
+
+  /** Passes on each record whose key begins with one of the prefixes. It reads the archive once. */
+  public void scan(Collection<String> prefixes, Visitor visitor) throws IOException {
+    if (prefixes.isEmpty()) {
+      return;
+    }
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      for (String prefix : EntryReader.inStoredOrder(prefixes)) {
+        while (reader.next(prefix)) {
+          String key = reader.key();
+          byte[] value = reader.value();
+          visitor.accept(key, () -> keyring.decrypt(key, value));
+        }
+      }
+    }
+  }
+
+  /** Returns the decrypted content of those of these records that exist. */
+  public Map<String, byte[]> getAll(Set<String> keys) throws IOException {
+    Map<String, byte[]> found = new HashMap<>();
+    scan(
+        keys,
+        (key, content) -> {
+          if (keys.contains(key)) {
+            found.put(key, content.read());
+          }
+        });
+    return found;
+  }
+
+  /** Returns when the server began to write the archive, rounded to seconds. */
+  public Instant takenAt() throws IOException {
+    try (EntryReader reader = new EntryReader(archive.open())) {
+      return reader.archive().time();
+    }
   }
 }

@@ -54,7 +54,7 @@ import vaultsnapshot.support.servers.Product;
 @Tag("both-products")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DiffIT {
-  private static final long SEED = Long.getLong("seed", 1);
+
   private static final String BUCKET = "diff";
 
   @TempDir private static Path folder;
@@ -76,7 +76,7 @@ final class DiffIT {
     cluster.ca().writePem(folder.resolve("ca.pem"));
     LocalAws.shared().createBucket(BUCKET);
     Everything.create(admin, database);
-    Incident incident = Incident.prepare(admin, SEED);
+    Incident incident = Incident.prepare(admin);
     store("12");
     incident.ordinaryWork();
     store("13");
@@ -165,7 +165,7 @@ final class DiffIT {
 
   @Test
   void pathSelectsAnItemOrFolder() {
-    assertThat(linesAt("auth/approle/role/")).hasSize(5);
+    assertThat(linesAt("auth/approle/role/")).hasSize(6);
     assertThat(diff("13.snap", "15.snap", "--path", "/kv2/victim/new").out())
         .matches("~ kv2/victim/new  version 1 -> 2, at [-\\dT]*\\d\\d:\\d\\d:\\d\\dZ?\n");
     assertThat(linesAt("database")).anyMatch(line -> line.contains("sys/mounts/database/tune"));

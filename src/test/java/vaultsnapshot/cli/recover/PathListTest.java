@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 
 final class PathListTest {
   @Test
@@ -33,6 +34,7 @@ final class PathListTest {
         - totp/
         """;
     assertThat(PathList.parse(text))
+        .map(WantedPath::path)
         .containsExactly(
             "auth/approle/role/mailer",
             "kv/my app ",
@@ -50,7 +52,7 @@ final class PathListTest {
             folder.resolve("undo.txt"),
             "- 'kv/müller'\r\n~ kv/b  data\r\n",
             Charset.forName(charset));
-    assertThat(PathList.read(file)).containsExactly("kv/müller", "kv/b");
+    assertThat(PathList.read(file)).map(WantedPath::path).containsExactly("kv/müller", "kv/b");
   }
 
   @ParameterizedTest
@@ -72,6 +74,7 @@ final class PathListTest {
   @Test
   void colorsOfGrepAreIgnored() throws Exception {
     assertThat(PathList.parse("- \033[01;31m\033[Ksecret\033[m\033[K/db\n"))
+        .map(WantedPath::path)
         .containsExactly("secret/db");
   }
 
@@ -108,6 +111,7 @@ final class PathListTest {
                   "~ "
                       + Printable.shellWord(path)
                       + (random.nextBoolean() ? "  it's 'changed'" : "")))
+          .map(WantedPath::path)
           .containsExactly(path);
     }
   }

@@ -60,7 +60,7 @@ final class RecoverDamageIT {
     namespaces = Product.chosen() == Product.VAULT ? List.of("") : List.of("", "team/child/");
     cluster.ca().writePem(folder.resolve("ca.pem"));
     Everything.create(admin, database);
-    Incident incident = Incident.prepare(admin, Long.getLong("seed", 1));
+    Incident incident = Incident.prepare(admin);
     new BaoSetup(admin).kv("busy");
     admin.post(
         "auth/approle/role/mailer/custom-secret-id",
@@ -136,6 +136,7 @@ final class RecoverDamageIT {
             "auth/approle/",
             "auth/userpass/users/judy",
             "auth/approle/salt",
+            "transit/keys/again",
             "sys/audit/file");
     assertThat(plan.out())
         .containsSubsequence(
@@ -144,7 +145,8 @@ final class RecoverDamageIT {
             "add --overwrite: 1\n  auth/approle/role/web");
     assertThat(plan.err())
         .contains(
-            "Not recovered: 3",
+            "Not recovered: 4",
+            "It was created again",
             "judy\n    It has another value",
             "It is a salt",
             "An audit device");
@@ -153,7 +155,7 @@ final class RecoverDamageIT {
   @Test
   @Order(2)
   void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() throws IOException {
-    Files.writeString(folder.resolve("undo.txt"), run("diff", "before.snap").out());
+    Files.write(folder.resolve("undo.txt"), recoverableLines());
     Result result;
     try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
       result =
@@ -174,9 +176,8 @@ final class RecoverDamageIT {
         .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
         .contains(
             "move it back from elsewhere/",
-            "what was changed inside it",
             "database/static-roles/fixed: its password is rotated afterwards [pause]",
-            "take back the alias auth/userpass/judy, which the automatically created entity_");
+            ", which a login has created");
     // The plan names the fields of KV secrets.
     assertThat((result.out() + result.err()).replace("CANARY-name", ""))
         .doesNotContain(Incident.CANARY);
@@ -185,28 +186,33 @@ final class RecoverDamageIT {
     Map<String, String> expected = new HashMap<>();
     for (String namespace : namespaces) {
       Map.of(
-              "auth/approle/role/renamed", "its old role_id",
-              "auth/approle/role/locked-out", "its old secret IDs",
-              "auth/userpass/users/heidi", "its old password",
-              "database/config/other", "its old password",
-              "transit/keys/signing-ecdsa-p256", "its old latest_version",
-              "kv2/victim/burnt", "its destroyed versions [1]",
-              "identity/entity/name/dave", "it gets a new ID",
-              "identity/group/name/old", "it gets a new ID",
-              "identity/group/name/ops", "change members +dave",
-              "replaced/", "")
+              "auth/approle/role/renamed",
+              "its old role_id",
+              "auth/approle/role/locked-out",
+              "its old secret IDs",
+              "auth/userpass/users/heidi",
+              "its old password",
+              "database/config/other",
+              "its old password",
+              "transit/keys/signing-ecdsa-p256",
+              "its old latest_version",
+              "kv2/victim/burnt",
+              "its destroyed versions [1]",
+              "auth/approle/role/again",
+              "its old role_id",
+              "identity/oidc/key/again",
+              "its old",
+              "replaced/",
+              "")
           .forEach((path, remark) -> expected.put(namespace + path, remark));
       // A version of KV is written again, with a new number and time.
       Stream.of("new", "gone", "hidden", "again")
           .forEach(name -> expected.put(namespace + "kv2/victim/" + name, ""));
-      expected.put(namespace + "pki/key/pending", "");
     }
     expected.put("database/config/postgresql", "its old password");
-    expected.put("identity/group/name/outside", "it gets a new ID");
 
     String plan = result.out().substring(0, result.out().indexOf("[y/N]"));
-    List<String> left =
-        run("diff", "before.snap").out().lines().filter(line -> !line.startsWith("+")).toList();
+    List<String> left = recoverableLines().stream().filter(line -> !line.startsWith("+")).toList();
     assertThat(left)
         .allSatisfy(line -> {
           String path = line.split(" +", -1)[1];
@@ -215,6 +221,15 @@ final class RecoverDamageIT {
               .contains(
                   "  " + path + (expected.get(path).isEmpty() ? "" : ": " + expected.get(path)));
         });
+  }
+
+  /** The first test shows that a transit key that was created again is refused. */
+  private static List<String> recoverableLines() {
+    return run("diff", "before.snap")
+        .out()
+        .lines()
+        .filter(line -> !line.contains("transit/keys/again"))
+        .toList();
   }
 
   @Test

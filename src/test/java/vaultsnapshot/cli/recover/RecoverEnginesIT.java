@@ -355,19 +355,18 @@ final class RecoverEnginesIT {
 
   @Test
   void recordThatCannotComeBackIsNamedInItsFolder() {
-    // The table knows this engine, but not its settings for one-time passwords.
-    api.post("sys/mounts/shell", json("{'type': 'ssh'}"));
-    api.post("shell/roles/otp", json("{'key_type': 'otp', 'default_user': 'a'}"));
-    api.post("shell/config/zeroaddress", json("{'roles': 'otp'}"));
-    String file = snapshot("shell");
+    // The table knows this engine, but not the keys that bind ACME accounts.
+    api.post("sys/mounts/acme", json("{'type': 'pki'}"));
+    api.post("acme/root/generate/internal", json("{'common_name': 'CA', 'key_type': 'ec'}"));
+    String binding = api.post("acme/acme/new-eab").data().get("id").getAsString();
+    String file = snapshot("acme");
     TestCommandLine cli = new TestCommandLine(variables());
-    assertThat(recover(cli, "shell/", file, "")).as(cli::err).isZero();
-    api.delete("shell/config/zeroaddress");
+    assertThat(recover(cli, "acme/", file, "", "--exact")).as(cli::err).isZero();
 
-    assertThat(recover(cli, "shell/", file, "")).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("shell/config/zeroaddress", "doesn't know");
-
-    assertThat(recover(cli, "shell/config/", file, "")).isEqualTo(ExitCode.FAILED);
+    api.delete("acme/eab/" + binding);
+    assertThat(recover(cli, "acme/", file, "", "--exact")).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("acme/acme/eab/" + binding, "doesn't know");
+    assertThat(recover(cli, "acme/acme/", file, "")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("no item that can come back alone");
   }
 
@@ -503,7 +502,7 @@ final class RecoverEnginesIT {
       assertThat(after.get(name)).isEqualTo(before.get(name));
     }
     recover(cli, "pki/", file);
-    assertThat(cli.out()).doesNotContain("Missing").contains("The same: 4");
+    assertThat(cli.out()).doesNotContain("Missing").contains("The same: 7");
 
     api.delete("pki/issuer/old");
     recover(cli, "pki/", file, "yes");
@@ -656,9 +655,10 @@ final class RecoverEnginesIT {
 
     TestCommandLine cli = new TestCommandLine(variables());
     recover(cli, "meta/a", file, "yes");
-    assertThat(cli.out()).contains("  meta/a: change custom_metadata\n");
+    assertThat(cli.out()).contains("  meta/a: created again, change custom_metadata\n");
     recover(cli, "meta/", file, "yes", "--overwrite");
-    assertThat(cli.out()).contains("replaced: 1\n  meta/b: change custom_metadata\n", "same: 2");
+    assertThat(cli.out())
+        .contains("replaced: 1\n  meta/b: created again, change custom_metadata\n", "same: 3");
     for (String name : List.of("a", "b")) {
       JsonObject live = api.get("meta/metadata/" + name).data();
       assertThat(live.getAsJsonObject("custom_metadata")).hasToString("{\"owner\":\"team\"}");

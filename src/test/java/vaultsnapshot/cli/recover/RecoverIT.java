@@ -42,6 +42,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
+import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -76,8 +77,7 @@ final class RecoverIT {
 
   @Test
   void snapshotContainsTheSecretsOfTheApi() throws IOException, InterruptedException {
-    long seed = System.nanoTime();
-    Random random = new Random(seed);
+    Random random = Seed.random();
     for (String mount : List.of("v1", "v2", "deep/v2")) {
       mount(api, mount, mount.equals("v1") ? "1" : "2");
     }
@@ -105,8 +105,8 @@ final class RecoverIT {
         compared += compareVersions(secrets, found, "v2", name);
         compared += compareVersions(secrets, found, "deep/v2", name);
       }
-      assertThat(compared).as("seed " + seed).isGreaterThan(20);
-      assertThat(found).as("seed " + seed).isEmpty();
+      assertThat(compared).isGreaterThan(20);
+      assertThat(found).isEmpty();
     }
   }
 

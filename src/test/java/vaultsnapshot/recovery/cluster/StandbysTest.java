@@ -10,9 +10,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
-import vaultsnapshot.recovery.snapshot.edit.LostMount;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 final class StandbysTest {
@@ -45,6 +45,12 @@ final class StandbysTest {
   }
 
   @Test
+  void nodeWithAnotherEngineAtThePathIsNamed() throws Exception {
+    cluster.data().put(ENGINE, Json.of("uuid", "of the engine that gave way"));
+    assertThat(check()).extracting(Standbys.Problem::answers).containsExactly(true, true);
+  }
+
+  @Test
   void nodesHaveTimeToCatchUp() throws Exception {
     cluster.after(Duration.ofSeconds(10), () -> cluster.data().put(ENGINE, Json.of()));
     assertThat(check()).isEmpty();
@@ -54,7 +60,8 @@ final class StandbysTest {
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
             .unsealWith(OpenableSnapshots.openBao());
-    LostMount gone = new LostMount("", older.namespace("").engineOf("gone/").orElseThrow());
-    return new Standbys(cluster.session(), target, cluster.time()).check(List.of(gone));
+    Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
+    return new Standbys(cluster.session(), target, cluster.time())
+        .check(List.of(Standbys.Expected.of(gone)));
   }
 }

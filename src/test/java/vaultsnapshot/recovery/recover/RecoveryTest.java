@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -10,24 +9,26 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.recover.RecoveryPlan.Action;
-import vaultsnapshot.recovery.recover.online.ApiItems;
-import vaultsnapshot.recovery.recover.online.Difference;
-import vaultsnapshot.recovery.recover.online.Difference.State;
-import vaultsnapshot.recovery.recover.online.Item;
-import vaultsnapshot.recovery.recover.online.RecoveryRequest;
-import vaultsnapshot.recovery.recover.online.Selection;
-import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
+import vaultsnapshot.recovery.recover.online.OnlinePlan;
+import vaultsnapshot.recovery.recover.paused.PauseContent;
+import vaultsnapshot.recovery.recover.plan.Decision.Action;
+import vaultsnapshot.recovery.recover.plan.Decisions;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.ItemSource;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
@@ -68,27 +69,10 @@ final class RecoveryTest {
   @Test
   void excludedItemsStay() throws Exception {
     snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old", "kv/b", "old", "kv/c", "old"));
-    run(plan(request(false, "kv/a/", "kv/b"), select("kv/")));
+
+    run(plan("kv/", false, "kv/a/", "kv/b"));
+
     assertThat(live).containsOnlyKeys("kv/c");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"kv/a", "kv/mistyped/"})
-  void exclusionThatMatchesNothingIsRefused(String path) {
-    snapshot.put("kv/a/1", "old");
-    assertThatThrownBy(() -> plan(request(true, path), select("kv/")))
-        .hasMessageContaining("--exclude: " + path + " isn't in this snapshot");
-  }
-
-  @Test
-  void itemsGoToAnotherPath() throws Exception {
-    snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old"));
-    run(
-        plan(
-            request(false),
-            Selection.of("kv/a/", Optional.of("new")),
-            Selection.of("kv/a/1", Optional.of("single/"))));
-    assertThat(live).containsOnlyKeys("new/1", "new/2", "single/1");
   }
 
   /** A named item shows that the user wants it back, but not that Vault may lose a value. */
@@ -159,66 +143,55 @@ final class RecoveryTest {
     assertThat(run(plan).interrupted()).isTrue();
   }
 
-  @Test
-  void folderWithoutASlashIsExplained() {
-    snapshot.put("transit/keys/a", "old");
-    assertThatThrownBy(() -> plan("transit/keys", false))
-        .hasMessageEndingWith("type transit/keys/");
-  }
-
-  @Test
-  void absentPathIsExplained() {
-    snapshot.putAll(Map.of("pki/issuer/a", "old", "pki/issuer/b", "old"));
-    assertThatThrownBy(() -> plan("pki/issuer/c", false))
-        .isInstanceOf(MissingFromSnapshotException.class)
-        .hasMessage(
-            "pki/issuer/c isn't in this snapshot. The snapshot has: pki/issuer/a, pki/issuer/b");
-  }
-
-  private RecoveryRequest request(boolean overwrite, String... excluded) {
-    return new RecoveryRequest(
-        vault.session().data(""),
-        List.of(),
-        Stream.of(excluded).map(RecoveryTest::select).toList(),
-        Optional.empty(),
-        overwrite,
-        List.of(),
-        false);
-  }
-
-  private RecoveryPlan plan(String path, boolean overwrite)
+  private RecoveryPlan plan(String path, boolean overwrite, String... excluded)
       throws IOException, InterruptedException {
-    return plan(request(overwrite), select(path));
-  }
-
-  private RecoveryPlan plan(RecoveryRequest request, Selection... selections)
-      throws IOException, InterruptedException {
-    PlanBuilder planner = new PlanBuilder(request, _ -> {});
-    for (Selection selection : selections) {
-      planner.add(selection, List.of(), items());
-    }
-    return planner.build();
+    Selection selection = new Selection(List.of(WantedPath.of(path)), List.of(excluded));
+    RecoveryRequest request =
+        new RecoveryRequest(
+            vault.session().data(""),
+            selection,
+            Selection.of(List.of()),
+            Optional.empty(),
+            overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
+    ItemSource source =
+        new ItemSource(ItemSource.Turn.ENGINES, action -> readItems(selection, action));
+    Decisions decisions = new Decisions(request, _ -> {});
+    source
+        .reader()
+        .forEach((item, compare) -> decisions.compare(item, compare, selection.names(item)));
+    return new RecoveryPlan(
+        request,
+        decisions.all(),
+        decisions.same(),
+        Set.of(),
+        false,
+        new OnlinePlan(
+            List.of(), List.of(), List.of(), Map.of(), List.of(), List.of(), List.of(source)),
+        PauseContent.ofEngines(List.of()),
+        Map.of(),
+        Map.of());
   }
 
   private RecoveryResult run(RecoveryPlan plan) throws IOException {
-    return new Recovery(request(false), plan, vault.time()).run(progress::add);
+    return new Recovery(plan, vault.time()).run(progress::add);
   }
 
-  private static Selection select(String path) {
-    return Selection.of(path, Optional.empty());
-  }
-
-  /** Returns the snapshot's items. The names of some of them say what goes wrong. */
-  private ApiItems items() {
-    return receiver -> {
+  /** The names of some items say what goes wrong. */
+  private void readItems(Selection selection, ItemSource.Action action)
+      throws IOException, InterruptedException {
+    ParallelCalls.run(calls -> {
       for (Map.Entry<String, String> item : snapshot.entrySet()) {
-        receiver.accept(
-            new Item(
-                item.getKey(),
-                target -> compare(target, item.getValue()),
-                target -> write(target, item.getValue())));
+        String path = item.getKey();
+        if (selection.contains(path)) {
+          calls.add(() ->
+              action.run(
+                  path,
+                  () ->
+                      new LiveComparison(
+                          compare(path, item.getValue()), () -> write(path, item.getValue()))));
+        }
       }
-    };
+    });
   }
 
   private Difference compare(String target, String value) throws IOException {
@@ -231,7 +204,7 @@ final class RecoveryTest {
     }
     return present.equals(value)
         ? Difference.SAME
-        : new Difference(State.LOSES_VALUE, present.hashCode(), List.of("change the value"));
+        : Difference.of(State.LOSES_VALUE, List.of("change the value")).seeing(present);
   }
 
   private void write(String target, String value) throws IOException, InterruptedException {

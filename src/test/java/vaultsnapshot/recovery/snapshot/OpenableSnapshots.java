@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.ArchiveBuilder;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -79,14 +80,24 @@ public final class OpenableSnapshots {
     return sealed(read("snapshot.snap")).unseal(SealKeyUnwrapper.of(shamirKey()));
   }
 
-  /** Opens {@code vault-1.15.3.snap}. */
   public static OpenSnapshot vault() throws IOException {
+    return open("vault-1.15.3.snap", "vault-1.15.3.json");
+  }
+
+  /**
+   * Opens a snapshot of OpenBao with several kinds of engines. {@code SnapshotDiffTest} lists what
+   * the accident has changed.
+   *
+   * @param time {@code before} or {@code after}
+   */
+  public static OpenSnapshot accident(String time) throws IOException {
+    return open("accident-" + time + ".snap", "accident-shares.json");
+  }
+
+  private static OpenSnapshot open(String snapshot, String shares) throws IOException {
     String[] keys =
-        json("vault-1.15.3.json").getAsJsonArray("unseal_keys_b64").asList().stream()
-            .limit(3)
-            .map(JsonElement::getAsString)
-            .toArray(String[]::new);
-    return sealed(read("vault-1.15.3.snap")).unseal(SealKeyUnwrapper.of(combine(keys)));
+        Json.texts(json(shares), "unseal_keys_b64").stream().limit(3).toArray(String[]::new);
+    return sealed(read(snapshot)).unseal(SealKeyUnwrapper.of(combine(keys)));
   }
 
   /** Reads the newest version of a secret in the root namespace. */

@@ -3,14 +3,14 @@ package vaultsnapshot.support.damage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
+import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.BaoApi;
 
 /**
  * Damages a cluster with {@link vaultsnapshot.support.everything.Everything} in a random order.
  *
  * <pre>{@code
- * Incident incident = Incident.prepare(admin, seed);
+ * Incident incident = Incident.prepare(admin);
  * admin.snapshot(before);
  * List<String> expected = incident.damage(incident.remaining() / 2);
  * }</pre>
@@ -25,14 +25,14 @@ public final class Incident {
   private Incident() {}
 
   /** Adds the items that it will damage, also in OpenBao's namespace {@code team/child}. */
-  public static Incident prepare(BaoApi admin, long seed) {
+  public static Incident prepare(BaoApi admin) {
     Incident incident = new Incident();
     incident.namespaces.add(new Victims(admin, ""));
     if (admin.statusOf("team/child/sys/mounts").orElseThrow() == 200) {
       incident.namespaces.add(new Victims(admin, "team/child/"));
     }
     incident.namespaces.forEach(victims -> incident.remaining.addAll(victims.create()));
-    Collections.shuffle(incident.remaining, new Random(seed));
+    Collections.shuffle(incident.remaining, Seed.random());
     return incident;
   }
 

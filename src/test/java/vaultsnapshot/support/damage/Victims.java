@@ -31,6 +31,8 @@ final class Victims {
     engines();
     mounts();
     policies();
+    recreations();
+
     for (int i = 0; i < 3; i++) {
       post("auth/userpass/users/newcomer" + i, "{'password':'CANARY'}");
     }
@@ -59,7 +61,7 @@ final class Victims {
           admin.delete(namespace + "kv2/metadata/victim/again");
           post("kv2/data/victim/again", "{'data':{'a':'CANARY-other'}}");
         },
-        "~ @kv2/victim/again created_time");
+        "~ @kv2/victim/again created again, created_time");
     changes("kv2/config", "{'max_versions':6}", "~ @kv2/config max_versions 5 -> 6");
     post("kv1/victim/salt", "{'CANARY-name':'CANARY-1'}");
     changes("kv1/victim/salt", "{'token_policies':['CANARY']}", "~ @kv1/victim/salt data");
@@ -190,10 +192,10 @@ final class Victims {
         "~ @database/config/other password, allowed_roles -a +b");
     post("database/roles/web", "{'db_name':'postgresql','creation_statements':['CANARY']}");
     deletes("database/roles/web", "- @database/roles/web");
-    // The table doesn't know this engine.
+
     post("sys/mounts/queue", "{'type':'rabbitmq'}");
     post("queue/roles/app", "{'tags':'CANARY-1'}");
-    changes("queue/roles/app", "{'tags':'CANARY-2'}", "~ @queue/role/app record in the storage");
+    changes("queue/roles/app", "{'tags':'CANARY-2'}", "~ @queue/roles/app tags");
   }
 
   private void mounts() {
@@ -215,8 +217,8 @@ final class Victims {
           admin.delete(namespace + "sys/mounts/replaced");
           post("sys/mounts/replaced", "{'type':'kv'}");
         },
-        "- @replaced/ engine with 1 entry",
-        "+ @replaced/ engine with 0 entries");
+        "- @replaced/ created again, engine with 1 entry",
+        "+ @replaced/ created again, engine with 0 entries");
     add(
         () -> {
           post("sys/remount", "{'from':'moved','to':'elsewhere'}");
@@ -244,6 +246,33 @@ final class Victims {
           "{'rate':2000000}",
           "~ sys/quotas/rate-limit/all rate 1000000 -> 2000000");
     }
+  }
+
+  /** Each of these gets the same settings again, so only its ID or its key differs. */
+  private void recreations() {
+    createsAgain("identity/entity/name/again", "{'policies':['a']}", "");
+    createsAgain("identity/group/name/again", "{'policies':['a']}", "");
+    createsAgain("identity/oidc/key/again", "{}", ", keys");
+    createsAgain("auth/approle/role/again", "{'token_ttl':'1h'}", ", role_id, hmac_key");
+    post("transit/keys/again", "{}");
+    post("transit/keys/again/config", "{'deletion_allowed':true}");
+    add(
+        () -> {
+          admin.delete(namespace + "transit/keys/again");
+          post("transit/keys/again", "{}");
+          post("transit/keys/again/config", "{'deletion_allowed':true}");
+        },
+        "~ @transit/keys/again created again, keys");
+  }
+
+  private void createsAgain(String path, String body, String details) {
+    post(path, body);
+    add(
+        () -> {
+          admin.delete(namespace + path);
+          post(path, body);
+        },
+        "~ @" + path + " created again" + details);
   }
 
   void ordinaryWork() {

@@ -45,7 +45,7 @@ public final class Terminal {
         var input = process.outputWriter()) {
       for (int next = reader.read(); next >= 0; next = reader.read()) {
         output.append((char) next);
-        String answer = next == ' ' ? answers.apply(output.toString()) : "";
+        String answer = next == ' ' || next == '\n' ? answers.apply(output.toString()) : "";
         if (!answer.isEmpty()) {
           input.write(answer.equals(CTRL_C) ? answer : answer + "\n");
           input.flush();

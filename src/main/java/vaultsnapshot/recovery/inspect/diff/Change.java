@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.inspect.diff;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /**
  * An item that differs. It contains no secret.
@@ -13,6 +14,7 @@ import java.util.Optional;
  *     locked namespace
  * @param secretIds how many secret IDs an added or deleted AppRole has, or how many of a changed
  *     one were destroyed
+ * @param createdAgain whether an item or engine was deleted, and another one has its name now
  * @param at when it changed, if the snapshot says so
  */
 public record Change(
@@ -22,7 +24,33 @@ public record Change(
     List<FieldChange> fields,
     Optional<Long> entries,
     Optional<Long> secretIds,
+    boolean createdAgain,
     Optional<Instant> at) {
+  /** Returns a change of which nothing more is known. */
+  static Change of(Kind kind, String path, Subject subject, FieldChange... fields) {
+    return new Change(
+        kind,
+        path,
+        subject,
+        List.of(fields),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        Optional.empty());
+  }
+
+  /** Returns whether it is a whole engine or login method that was enabled, disabled or moved. */
+  public boolean isEngine() {
+    return subject == Subject.ENGINE || subject == Subject.LOGIN_METHOD;
+  }
+
+  /** Returns whether only passwords, keys or secret IDs of an existing item have changed. */
+  public boolean isOnlyOfCredentials() {
+    return kind == Kind.CHANGED
+        && subject == Subject.ITEM
+        && !createdAgain
+        && fields.stream().allMatch(FieldChange::credential);
+  }
 
   /** What happened. */
   public enum Kind {

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.Change.Subject;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
@@ -54,6 +56,12 @@ final class ChangedItems {
   /** The names of entities and groups by their IDs. */
   private final Map<String, String> names = new HashMap<>();
 
+  /** The hashes of the values of KV secrets whose engines were upgraded, by their IDs. */
+  private final Map<String, String> upgradedValues = new HashMap<>();
+
+  /** The paths at which an engine was disabled, and another one enabled. */
+  private final Set<String> enabledAgain = new HashSet<>();
+
   private record Version(RecordName name, Kind kind) {}
 
   /** An item's main record in both snapshots. Both are empty if only other records differ. */
@@ -72,6 +80,21 @@ final class ChangedItems {
 
     Stream<ItemPart> both() {
       return Stream.concat(old.stream(), now.stream());
+    }
+
+    /** Like {@link #both}, but never empty. */
+    Stream<ItemPart> all() {
+      return Stream.concat(Stream.of(any()), now.stream());
+    }
+
+    Set<String> paths() {
+      return all()
+          .flatMap(part -> Stream.concat(Stream.of(part.path()), part.describedEngine().stream()))
+          .collect(Collectors.toSet());
+    }
+
+    boolean isUpgraded() {
+      return old.isPresent() && now.isPresent() && KvUpgrades.isUpgrade(old.get(), now.get());
     }
   }
 
@@ -143,13 +166,19 @@ final class ChangedItems {
   }
 
   /** Passes on the changes in the scope, and returns the number of the others. */
-  long describe(Scope scope, Consumer<Change> receiver) throws IOException {
+  long describe(Scope scope, Consumer<ChangedItem> receiver) throws IOException {
+    pairNamesakes();
+    findEnginesEnabledAgain();
     findUnchangedItems();
+    hashUpgradedValues();
     long outside = 0;
     for (Item item : items.values()) {
       Optional<Change> change = change(item, scope);
       if (change.isPresent() && isIn(scope, item, change.get())) {
-        receiver.accept(change.get());
+        Set<String> ids = item.all().map(ItemPart::id).collect(Collectors.toSet());
+        boolean wasDeleted = item.old.filter(ItemPart::isSoftDeleted).isPresent();
+        receiver.accept(
+            new ChangedItem(change.get(), item.any().source(), ids, item.paths(), wasDeleted));
       } else if (change.isPresent()) {
         outside++;
       }
@@ -157,12 +186,60 @@ final class ChangedItems {
     for (Version stray : strayVersions()) {
       String path = stray.name().path();
       if (scope.contains(path)) {
-        receiver.accept(plain(stray.kind(), scope.shorten(path), Subject.RECORD));
+        Change change = Change.of(stray.kind(), scope.shorten(path), Subject.RECORD);
+        receiver.accept(ChangedItem.of(change, stray.name()));
       } else {
         outside++;
       }
     }
     return outside;
+  }
+
+  /** Makes one item of a deleted one and an added one that have the same name, but other IDs. */
+  private void pairNamesakes() {
+    Map<String, Item> deleted = new HashMap<>();
+    for (Item item : items.values()) {
+      if (item.now.isEmpty() && item.any().type().form().isStoredById()) {
+        item.old.ifPresent(old -> deleted.put(old.nameKey(), item));
+      }
+    }
+    for (Item added : List.copyOf(items.values())) {
+      if (added.old.isEmpty() && added.any().type().form().isStoredById()) {
+        Item original = deleted.remove(added.any().nameKey());
+        if (original != null) {
+          original.now = added.now;
+          items.remove(added.any().id());
+        }
+      }
+    }
+  }
+
+  /** Such engines stay two changes, because each has its own entries. */
+  private void findEnginesEnabledAgain() {
+    Set<String> paths = new HashSet<>();
+    for (Item item : items.values()) {
+      if (item.any().type().form() == Form.MOUNTS
+          && item.both().count() == 1
+          && !paths.add(item.any().path())) {
+        enabledAgain.add(item.any().path());
+      }
+    }
+  }
+
+  private void hashUpgradedValues() throws IOException {
+    List<Item> upgraded = items.values().stream().filter(Item::isUpgraded).toList();
+    List<ItemPart> old =
+        upgraded.stream()
+            .flatMap(item -> item.old.stream())
+            .filter(KvUpgrades::isVersioned)
+            .toList();
+    List<ItemPart> now =
+        upgraded.stream()
+            .flatMap(item -> item.now.stream())
+            .filter(KvUpgrades::isVersioned)
+            .toList();
+    upgradedValues.putAll(KvUpgrades.hashValues(before.snapshot, old, salts));
+    upgradedValues.putAll(KvUpgrades.hashValues(after.snapshot, now, salts));
   }
 
   /**
@@ -173,15 +250,13 @@ final class ChangedItems {
     Set<String> wanted = new HashSet<>();
     for (Item item : items.values()) {
       if (item.any().type().form() == Form.IDENTITIES) {
-        fields(
-            item,
-            (field, id) -> {
-              if (REFERENCES.contains(field) && !names.containsKey(id)) {
-                wanted.add(id);
-                foldersToSearch.add(item.any().source().folder() + "packer/");
-              }
-              return id;
-            });
+        for (FieldChange field : compare(item).fields()) {
+          if (REFERENCES.contains(field.name())) {
+            wanted.addAll(field.removed());
+            wanted.addAll(field.added());
+            foldersToSearch.add(item.any().source().folder() + "packer/");
+          }
+        }
       }
     }
     Set<String> ownerless = new HashSet<>(destroyedSecretIds.keySet());
@@ -215,9 +290,7 @@ final class ChangedItems {
     if (item.any().type().form() == Form.MOUNTS && change.kind() == Kind.CHANGED) {
       return item.both().anyMatch(part -> scope.touches(part.path()));
     }
-    return Stream.concat(Stream.of(item.any()), item.now.stream())
-        .flatMap(part -> Stream.concat(Stream.of(part.path()), part.describedEngine().stream()))
-        .anyMatch(scope::contains);
+    return item.paths().stream().anyMatch(scope::contains);
   }
 
   private Optional<Change> change(Item item, Scope scope) {
@@ -226,8 +299,8 @@ final class ChangedItems {
     String path = scope.shorten(part.path());
     if (!part.isMain()) {
       // A companion changed alone, such as the older versions of a transit key.
-      FieldChange data = FieldChange.hidden(part.source().name().replaceFirst("(?s)/.*", ""));
-      return Optional.of(plain(Kind.CHANGED, path, Subject.ITEM, data));
+      FieldChange data = FieldChange.of(part.source().name().replaceFirst("(?s)/.*", ""), true);
+      return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, data));
     }
     Kind kind = kind(item);
     if (form == Form.TUNING && kind != Kind.CHANGED) {
@@ -238,13 +311,14 @@ final class ChangedItems {
       noise.accept(form == Form.MOUNTS ? ItemTable.BOOKKEEPING : "logins");
       return Optional.empty();
     }
-    List<FieldChange> fields = fields(item, this::describeMember);
+    ItemComparison comparison = compare(item);
+    List<FieldChange> fields = comparison.fields().stream().map(this::withNames).toList();
     Optional<Long> secrets =
         item.both()
             .flatMap(each -> each.secretIdFolder().stream())
             .findFirst()
             .map((kind == Kind.CHANGED ? destroyedSecretIds : secretIds)::get);
-    if (kind == Kind.CHANGED && fields.isEmpty() && secrets.isEmpty()) {
+    if (kind == Kind.CHANGED && comparison.isSame() && secrets.isEmpty()) {
       noise.accept(REWRITES);
       return Optional.empty();
     }
@@ -271,6 +345,8 @@ final class ChangedItems {
             fields,
             entries,
             secrets,
+            comparison.isCreatedAgain()
+                || (form == Form.MOUNTS && enabledAgain.contains(part.path())),
             at.map(time -> time.truncatedTo(SECONDS))));
   }
 
@@ -289,35 +365,39 @@ final class ChangedItems {
   }
 
   private static boolean hasDefaults(Item item) {
-    Form form = item.any().type().form();
-    return form == Form.SETTINGS || form == Form.KV_SETTINGS;
+    return item.any().type().form().hasDefaults();
   }
 
-  private static List<FieldChange> fields(Item item, BinaryOperator<String> describe) {
-    if (item.both().count() < 2 && !hasDefaults(item)) {
-      return List.of();
+  private ItemComparison compare(Item item) {
+    if (item.isUpgraded()) {
+      String value = upgradedValues.get(item.any().id());
+      boolean isSame =
+          item.both()
+              .anyMatch(part ->
+                  Json.text(part.fields(), ItemPart.DATA)
+                      .filter(hash -> hash.equals(value))
+                      .isPresent());
+      return new ItemComparison(
+          isSame ? List.of() : List.of(FieldChange.of(ItemPart.DATA, false)), false);
     }
-    JsonObject defaults = ItemTable.defaultsOf(item.any().source().name());
-    return FieldChange.between(
-        item.now.orElse(item.any()).type(),
-        item.old.map(ItemPart::fields).orElse(defaults),
-        item.now.map(ItemPart::fields).orElse(defaults),
-        describe);
-  }
-
-  private String describeMember(String field, String member) {
-    if (field.equals("aliases")) {
-      return before
-          .names
-          .describeAlias(member)
-          .or(() -> after.names.describeAlias(member))
-          .orElse(member.substring(0, member.indexOf('/')));
+    if (item.old.isPresent() && item.now.isPresent()) {
+      return before.takenAt.isAfter(after.takenAt)
+          ? ItemComparison.backward(item.now.get(), item.old.get())
+          : ItemComparison.forward(item.old.get(), item.now.get());
     }
-    return REFERENCES.contains(field) ? names.getOrDefault(member, member) : member;
+    if (!hasDefaults(item)) {
+      return new ItemComparison(List.of(), false);
+    }
+    JsonObject old = item.old.map(ItemPart::fields).orElse(Json.of());
+    JsonObject now = item.now.map(ItemPart::fields).orElse(Json.of());
+    return new ItemComparison(item.any().type().fields().between(old, now), false);
   }
 
-  private static Change plain(Kind kind, String path, Subject subject, FieldChange... fields) {
-    return new Change(
-        kind, path, subject, List.of(fields), Optional.empty(), Optional.empty(), Optional.empty());
+  private FieldChange withNames(FieldChange field) {
+    if (field.name().equals("aliases")) {
+      return field.naming(
+          alias -> before.names.describeAlias(alias).orElseGet(() -> after.names.showAlias(alias)));
+    }
+    return field.naming(id -> names.getOrDefault(id, id));
   }
 }

@@ -31,6 +31,8 @@ final class Comparison {
   private final ChangedItems items;
   private final Map<String, Long> lockedNamespaces = new HashMap<>();
   private final List<String> coreRecords = new ArrayList<>();
+  private long newTokens;
+  private long newSecretIds;
   private boolean rekeyed;
   private boolean paused;
 
@@ -80,6 +82,10 @@ final class Comparison {
     RecordName name = side.name();
     Form form = name.type().form();
     Side other = side.equals(before) ? after : before;
+    if (side.equals(after)) {
+      newTokens += name.isToken() ? 1 : 0;
+      newSecretIds += form == Form.SECRET_ID ? 1 : 0;
+    }
     // The settings stand before the quotas themselves.
     if (name.key().equals(QUOTAS + "config")) {
       paused = isPaused(side) || (inBoth && isPaused(other));
@@ -145,11 +151,11 @@ final class Comparison {
   }
 
   private SnapshotDiff result() throws IOException {
-    List<Change> changes = new ArrayList<>();
+    List<ChangedItem> changes = new ArrayList<>();
     long outside = items.describe(scope, changes::add);
     for (Map.Entry<String, Long> locked : lockedNamespaces.entrySet()) {
       if (scope.touches(locked.getKey())) {
-        changes.add(
+        Change change =
             new Change(
                 Change.Kind.CHANGED,
                 scope.shorten(locked.getKey()),
@@ -157,20 +163,28 @@ final class Comparison {
                 List.of(),
                 Optional.of(locked.getValue()),
                 Optional.empty(),
-                Optional.empty()));
+                false,
+                Optional.empty());
+        changes.add(
+            ChangedItem.of(change, new RecordName(ItemTable.UNKNOWN, "", locked.getKey(), "", "")));
       } else {
         outside++;
       }
     }
     // If something was deleted and created again, the deletion comes first.
     changes.sort(
-        Comparator.comparing(Change::path).thenComparing(Change::kind, Comparator.reverseOrder()));
+        Comparator.comparing(
+            ChangedItem::change,
+            Comparator.comparing(Change::path)
+                .thenComparing(Change::kind, Comparator.reverseOrder())));
     boolean otherCluster = !clusterId(before).equals(clusterId(after));
     return new SnapshotDiff(
         before.takenAt,
         after.takenAt,
         changes,
         outside,
+        newTokens,
+        newSecretIds,
         noise,
         otherCluster,
         rekeyed && !otherCluster,

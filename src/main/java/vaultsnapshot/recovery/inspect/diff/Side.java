@@ -52,30 +52,20 @@ final class Side implements Closeable {
   }
 
   byte[] content() throws IOException {
-    return content(reader);
-  }
-
-  private byte[] content(EntryReader at) throws IOException {
-    byte[] value = at.value();
-    return Keyring.isEncrypted(value) ? snapshot.keyring().decrypt(at.key(), value) : value;
+    byte[] value = reader.value();
+    return Keyring.isEncrypted(value) ? snapshot.keyring().decrypt(reader.key(), value) : value;
   }
 
   List<ItemPart> parts(RecordName name) throws IOException {
     return RecordReader.read(name, content(), takenAt);
   }
 
-  /** Reads the items in some folders again. They are in the order of their keys. */
+  /** Reads the items in some folders again. */
   void search(Collection<String> folders, Consumer<ItemPart> receiver) throws IOException {
-    if (folders.isEmpty()) {
-      return;
-    }
-    try (EntryReader again = new EntryReader(snapshot.archive().open())) {
-      for (String folder : folders) {
-        while (again.next(folder)) {
-          RecordReader.read(names.of(again.key()), content(again), takenAt).forEach(receiver);
-        }
-      }
-    }
+    snapshot.scan(
+        folders,
+        (key, content) ->
+            RecordReader.read(names.of(key), content.read(), takenAt).forEach(receiver));
   }
 
   @Override

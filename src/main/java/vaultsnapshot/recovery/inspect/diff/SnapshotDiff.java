@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * What differs between two snapshots. It contains no secret.
  *
  * @param from when the first snapshot was taken
- * @param changes sorted by their paths
+ * @param items sorted by their paths
  * @param outside the number of changes that aren't in the scope
  * @param noise the numbers of differing records that people wouldn't miss, by their kinds
  * @param rekeyed whether the unseal keys, the recovery keys or the seal changed
@@ -21,8 +21,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 public record SnapshotDiff(
     Instant from,
     Instant to,
-    List<Change> changes,
+    List<ChangedItem> items,
     long outside,
+    long newTokens,
+    long newSecretIds,
     Map<String, Long> noise,
     boolean otherCluster,
     boolean rekeyed,
@@ -39,7 +41,11 @@ public record SnapshotDiff(
     }
   }
 
+  public List<Change> changes() {
+    return items.stream().map(ChangedItem::change).toList();
+  }
+
   public long count(Change.Kind kind) {
-    return changes.stream().filter(change -> change.kind() == kind).count();
+    return changes().stream().filter(change -> change.kind() == kind).count();
   }
 }

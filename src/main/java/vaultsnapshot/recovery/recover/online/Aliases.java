@@ -7,33 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.snapshot.items.Identity.Alias;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 
 /** Compares and writes the aliases of entities and groups. */
 final class Aliases {
-  private final DataApi api;
+  private final LiveEngine engine;
   private final RecordNames names;
 
-  /** The aliases of local login methods by their entities. */
-  private final Map<String, List<Alias>> local;
-
-  Aliases(DataApi api, RecordNames names, Map<String, Identity> all) {
-    this.api = api;
+  Aliases(LiveEngine engine, RecordNames names) {
+    this.engine = engine;
     this.names = names;
-    this.local =
-        all.values().stream()
-            .filter(identity -> identity.kind() == Identity.Kind.LOCAL_ALIAS)
-            .map(identity -> identity.aliases().getFirst())
-            .collect(Collectors.groupingBy(Alias::owner));
   }
 
   /**
@@ -41,51 +33,56 @@ final class Aliases {
    */
   Difference compare(Identity identity, Optional<JsonObject> live)
       throws IOException, InterruptedException {
-    boolean isGroup = identity.kind() != Identity.Kind.ENTITY;
+    boolean isGroup = !identity.isEntity();
     Map<String, JsonObject> present = of(live);
     List<String> changes = new ArrayList<>();
+    List<String> lost = new ArrayList<>();
     boolean takesFromOthers = false;
-    for (Alias alias : of(identity)) {
+    boolean adds = false;
+    for (Alias alias : identity.aliases()) {
       JsonObject same = present.remove(alias.login());
-      Optional<String> owner =
-          same == null
-              ? findOwner(alias, isGroup).flatMap(other -> Json.text(other, "name"))
-              : Optional.empty();
-      if (owner.isPresent()) {
-        changes.add(
-            "take back the alias %s, which %s has now"
-                .formatted(
-                    show(alias.login()),
-                    Identity.isGenerated(owner.get())
-                        ? "the automatically created " + owner.get()
-                        : owner.get()));
-        takesFromOthers |= isGroup || !Identity.isGenerated(owner.get());
-      } else if (same == null
-          || (!isGroup
-              && !Json.objectOrEmpty(same, "custom_metadata").equals(customMetadata(alias)))) {
-        changes.add((same == null ? "add" : "change") + " the alias " + show(alias.login()));
+      String shown = names.showAlias(alias.login());
+      if (same == null) {
+        Optional<String> owner =
+            findOwner(alias, isGroup).flatMap(other -> Json.text(other, "name"));
+        changes.add(owner.map(name -> takeBack(shown, name)).orElse("add the alias " + shown));
+        takesFromOthers |= owner.filter(name -> isGroup || !Identity.isGenerated(name)).isPresent();
+        adds = true;
+      } else if (!isGroup && !hasMetadataOf(alias, same)) {
+        changes.add("change the alias " + shown);
+      } else if (!Json.text(same, "id").equals(Optional.of(alias.id()))) {
+        lost.add("the old ID of the alias %s (that needs --exact --overwrite)".formatted(shown));
       }
     }
-    present.keySet().forEach(login -> changes.add("remove the alias " + show(login)));
-    return new Difference(
-        takesFromOthers ? Difference.State.LOSES_VALUE : Difference.State.DIFFERENT, 0, changes);
+    present.keySet().forEach(login -> changes.add("remove the alias " + names.showAlias(login)));
+    Difference difference =
+        Difference.ofChanges(takesFromOthers ? State.LOSES_VALUE : State.DIFFERENT, changes)
+            .losing(lost);
+    return adds ? difference.marked(Difference.Mark.NEW_ID) : difference;
+  }
+
+  private static String takeBack(String alias, String owner) {
+    return "take back the alias %s, which %s has now"
+        .formatted(
+            alias, Identity.isGenerated(owner) ? "the automatically created " + owner : owner);
+  }
+
+  private static boolean hasMetadataOf(Alias alias, JsonObject live) {
+    return Fields.isSame(Json.objectOrEmpty(live, "custom_metadata"), alias.customMetadata());
   }
 
   /** Compares an alias that is an item of its own. */
   Difference compare(Alias alias, String entityId) throws IOException, InterruptedException {
     Optional<JsonObject> owner = findOwner(alias, false);
     if (owner.isEmpty()) {
-      return Difference.MISSING;
+      return Difference.MISSING.marked(Difference.Mark.NEW_ID);
     }
-    boolean same =
+    boolean isSame =
         Json.text(owner.get(), "id").equals(Optional.of(entityId))
-            && Json.objectOrEmpty(
-                    of(owner).getOrDefault(alias.login(), Json.of()), "custom_metadata")
-                .equals(customMetadata(alias));
-    return same
+            && hasMetadataOf(alias, of(owner).getOrDefault(alias.login(), Json.of()));
+    return isSame
         ? Difference.SAME
-        : new Difference(
-            Difference.State.LOSES_VALUE, 0, List.of("change its entity or custom_metadata"));
+        : Difference.of(State.LOSES_VALUE, List.of("change its entity or custom_metadata"));
   }
 
   /**
@@ -93,84 +90,63 @@ final class Aliases {
    */
   void write(Identity identity, String id, Optional<JsonObject> before)
       throws IOException, InterruptedException {
-    boolean isGroup = identity.kind() != Identity.Kind.ENTITY;
+    boolean isGroup = !identity.isEntity();
     Map<String, JsonObject> others = of(before);
-    of(identity).forEach(alias -> others.remove(alias.login()));
+    identity.aliases().forEach(alias -> others.remove(alias.login()));
     // An entity can have only one alias at each login method.
     for (JsonObject other : others.values()) {
-      api.delete(folder(isGroup) + "/id/" + Json.text(other, "id").orElse(""));
+      engine.api().delete(folder(isGroup) + "/id/" + Json.text(other, "id").orElse(""));
     }
-    for (Alias alias : of(identity)) {
+    for (Alias alias : identity.aliases()) {
       add(alias, id, isGroup);
     }
   }
 
   /** Creates the alias, or takes it from its present owner. */
   void add(Alias alias, String ownerId, boolean isGroup) throws IOException, InterruptedException {
-    Optional<String> id =
-        Optional.ofNullable(of(findOwner(alias, isGroup)).get(alias.login()))
-            .flatMap(found -> Json.text(found, "id"));
+    JsonObject present = of(findOwner(alias, isGroup)).getOrDefault(alias.login(), Json.of());
+    String path = folder(isGroup) + Json.text(present, "id").map("/id/"::concat).orElse("");
     JsonObject body =
         Json.of("name", alias.name(), "mount_accessor", alias.accessor(), "canonical_id", ownerId);
     if (!isGroup) {
-      body.add("custom_metadata", customMetadata(alias));
+      body.add("custom_metadata", alias.customMetadata());
     }
     try {
-      api.write(
-          folder(isGroup) + id.map("/id/"::concat).orElse(""), body, Json.of("name", alias.name()));
+      engine.api().write(path, body, Json.of("name", alias.name()));
     } catch (VaultException refused) {
-      throw refused.canRetry()
-          ? refused
-          : new ExplainedException(
-              "It is back without its alias %s. If that login method is missing, recover it as a whole, and run this command again. %s"
-                  .formatted(show(alias.login()), refused.getMessage()),
-              refused);
+      if (refused.canRetry()) {
+        throw refused;
+      }
+      throw new ExplainedException(
+          "It is back without its alias %s. If that login method is missing, recover it as a whole, and run this command again. %s"
+              .formatted(names.showAlias(alias.login()), refused.getMessage()),
+          refused);
     }
   }
 
   private Optional<JsonObject> findOwner(Alias alias, boolean isGroup)
       throws IOException, InterruptedException {
     JsonObject body = Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.accessor());
+    String path = engine.path() + "lookup/" + (isGroup ? "group" : "entity");
     // This request only reads.
-    return Task.unlessRefused(() ->
-            api.write(Identities.PATH + "lookup/" + (isGroup ? "group" : "entity"), body, body))
+    return Task.unlessRefused(() -> engine.api().write(path, body, body))
         .filter(owner -> !owner.isEmpty());
   }
 
-  private List<Alias> of(Identity identity) {
-    return Stream.concat(
-            identity.aliases().stream(), local.getOrDefault(identity.id(), List.of()).stream())
-        .toList();
-  }
-
   /** Returns the aliases of a live entity or group, by {@link Alias#login}. */
-  private static Map<String, JsonObject> of(Optional<JsonObject> live) {
+  static Map<String, JsonObject> of(Optional<JsonObject> live) {
     JsonObject owner = live.orElse(Json.of());
-    Map<String, JsonObject> aliases = new TreeMap<>();
-    Stream.concat(
-            Json.objects(owner, "aliases").stream(),
-            Json.object(owner, "alias").filter(alias -> !alias.isEmpty()).stream())
-        .forEach(alias ->
-            aliases.put(
-                Json.text(alias, "mount_accessor").orElse("")
-                    + "/"
-                    + Json.text(alias, "name").orElse(""),
-                alias));
-    return aliases;
+    List<JsonObject> all = new ArrayList<>(Json.objects(owner, "aliases"));
+    Json.object(owner, "alias").filter(alias -> !alias.isEmpty()).ifPresent(all::add);
+    Map<String, JsonObject> byLogin = new TreeMap<>();
+    for (JsonObject alias : all) {
+      String accessor = Json.text(alias, "mount_accessor").orElse("");
+      byLogin.put(accessor + "/" + Json.text(alias, "name").orElse(""), alias);
+    }
+    return byLogin;
   }
 
-  private static String folder(boolean isGroup) {
-    return Identities.PATH + (isGroup ? "group-alias" : "entity-alias");
-  }
-
-  private static JsonObject customMetadata(Alias alias) {
-    JsonObject metadata = new JsonObject();
-    alias.customMetadata().forEach(metadata::addProperty);
-    return metadata;
-  }
-
-  /** The name can be a role ID. */
-  private String show(String login) {
-    return names.describeAlias(login).orElse(login.substring(0, login.indexOf('/')));
+  private String folder(boolean isGroup) {
+    return engine.path() + (isGroup ? "group-alias" : "entity-alias");
   }
 }

@@ -2,38 +2,52 @@ package vaultsnapshot.recovery.recover.online;
 
 import java.io.IOException;
 import java.util.List;
-import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Content;
 
 /**
- * A secret, key, CA, policy or setting of a snapshot. Both functions get its path in the live
- * cluster, which differs from {@code path} if it is recovered to another place.
+ * A secret, key, CA, policy or setting of a snapshot. Each of its stored fields is written, or
+ * computed by the server, or named in its {@link Difference}.
  *
- * <p>Each stored field of an item is written, or computed by the server, or named in {@link
- * Difference#lost}.
- *
- * @param path its path in the snapshot
- * @param comparison compares it with the live cluster
- * @param write writes it to the live cluster
- * @param whenMissing its difference to an engine that doesn't exist yet
+ * @param name its path below its engine
+ * @param inNewEngine its difference to an engine that doesn't exist yet
+ * @param suffix tells it from another item with the same path
  */
-public record Item(
-    String path, Comparison comparison, Receiver<String> write, Content<Difference> whenMissing) {
-  public Item(String path, Comparison comparison, Receiver<String> write) {
-    this(path, comparison, write, () -> Difference.MISSING);
+record Item(String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {
+  Item(String name, Comparer comparer) {
+    this(name, comparer, () -> Difference.MISSING);
   }
 
-  /** Returns the item with fields that the snapshot alone shows to be lost. */
-  public Item losing(Content<List<String>> fields) {
-    return new Item(
-        path,
-        target -> comparison.compare(target).losing(fields.read()),
-        write,
-        () -> whenMissing.read().losing(fields.read()));
+  Item(String name, Comparer comparer, Content<Difference> inNewEngine) {
+    this(name, comparer, inNewEngine, "");
   }
 
   @FunctionalInterface
-  public interface Comparison {
-    Difference compare(String target) throws IOException, InterruptedException;
+  interface Comparer {
+    /**
+     * Asks the cluster.
+     *
+     * @param target the item's path below the live engine. With {@code --to}, it isn't its name
+     */
+    LiveComparison compare(String target) throws IOException, InterruptedException;
+  }
+
+  /** Returns the item with fields that the snapshot alone shows to be lost. */
+  Item losing(Content<List<String>> fields) {
+    return new Item(
+        name,
+        target -> {
+          LiveComparison live = comparer.compare(target);
+          return live.with(live.difference().losing(fields.read()));
+        },
+        () -> inNewEngine.read().losing(fields.read()),
+        suffix);
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return name;
   }
 }

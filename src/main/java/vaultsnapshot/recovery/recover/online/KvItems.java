@@ -2,117 +2,177 @@ package vaultsnapshot.recovery.recover.online;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
-/**
- * A KV secret, or those of a folder.
- *
- * @param path their path in the snapshot
- * @param version a version of a single secret, instead of the newest
- * @param engineSettings the settings of the snapshot's engine
- * @param engine the live engine that gets them
- * @param engineConfig the settings that the live engine has when it gets them
- * @param overwrite whether to write a version that a {@code vault} command could bring back too
- * @param deleted is filled when a folder is read
- */
-record KvItems(
-    DataApi api,
-    KvSecrets secrets,
-    String path,
-    Optional<Long> version,
-    JsonObject engineSettings,
-    LiveEngine engine,
-    JsonObject engineConfig,
-    boolean overwrite,
-    Set<String> deleted)
-    implements ApiItems {
-  static KvItems of(
-      RecoveryRequest request,
-      KvSecrets secrets,
-      Selection selection,
-      Mount source,
-      LiveEngine engine)
-      throws IOException, InterruptedException {
-    String name = selection.target().substring(engine.path().length());
-    if (engine.isVersioned()
-        && name.matches("(data|metadata)/.+")
-        && !selection.target().equals(selection.path())) {
+/** The secrets of a KV engine. */
+final class KvItems implements ApiItems, KvSecrets.Choice {
+  private static final String SETTINGS = "config";
+
+  private final OnlineEngine source;
+  private final KvSecrets secrets;
+  private final JsonObject oldSettings;
+
+  /** The settings that the live engine has when it gets the secrets. */
+  private final JsonObject engineConfig;
+
+  private final Set<String> deleted = new TreeSet<>();
+  private final Map<String, String> unreadable = new HashMap<>();
+  private boolean hasSecretNamedLikeSettings;
+
+  KvItems(OnlineEngine source) throws IOException, InterruptedException {
+    this.source = source;
+    this.secrets = new KvSecrets(source.home());
+    this.oldSettings = secrets.engineSettings(source.engine.mount());
+    requireNoApiPath();
+    boolean getsOldSettings =
+        !source.live.exists()
+            || (source.request.overwrite()
+                && source.selects(SETTINGS)
+                && source.targetOf(SETTINGS).equals(SETTINGS)
+                && !oldSettings.isEmpty());
+    this.engineConfig = getsOldSettings ? oldSettings : source.live.readConfig();
+  }
+
+  private void requireNoApiPath() throws ExplainedException {
+    String target = source.targetOf(source.typedNames().getFirst());
+    if (source.isCopy() && source.live.isVersioned() && target.matches("(data|metadata)/.+")) {
+      String meant = source.live.fullPath() + target.substring(target.indexOf('/') + 1);
       throw new ExplainedException(
           "--to contains a part of the API's path. Type %s."
-              .formatted(Printable.shellWord(engine.path() + name.replaceFirst("^[^/]+/", ""))));
+              .formatted(Printable.shellWord(source.request.show(meant))));
     }
-    JsonObject engineSettings = secrets.engineSettings(source);
-    // The engine's settings are written before its secrets.
-    boolean getsOldSettings =
-        !engine.exists()
-            || (request.overwrite()
-                && selection.path().equals(source.path())
-                && !engineSettings.isEmpty());
-    JsonObject config = getsOldSettings ? engineSettings : engine.readConfig(request.api());
-    return new KvItems(
-        request.api(),
-        secrets,
-        selection.path(),
-        request.version(),
-        engineSettings,
-        engine,
-        config,
-        request.overwrite(),
-        new TreeSet<>());
   }
 
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    if (path.endsWith("/")) {
-      deleted.addAll(
-          secrets.readFolder(path, (found, secret) -> receiver.accept(item(found, secret))));
-    } else {
-      receiver.accept(item(path, secrets.find(path, version)));
-    }
+    Mount mount = source.engine.mount();
+    secrets.read(
+        mount,
+        source.typedNames(),
+        this,
+        (path, secret) -> receiver.accept(item(path.substring(mount.path().length()), secret)));
   }
 
-  private Item item(String found, Content<KvSecret> secret) {
+  @Override
+  public boolean wants(String name) {
+    hasSecretNamedLikeSettings |= name.equals(SETTINGS);
+    return source.wants(name);
+  }
+
+  /** People delete secrets on purpose too, so a deleted one comes back only by its name. */
+  @Override
+  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+    String name = secret.name();
+    if (!wants(name)) {
+      return Optional.empty();
+    }
+    if (!source.isNamed(name) && secret.isDeleted(takenAt)) {
+      deleted.add(name);
+      return Optional.empty();
+    }
+    Optional<Long> version = source.request.version();
+    Optional<String> reason = KvSecrets.whyUnreadable(source.show(name), secret, version);
+    if (reason.isPresent()) {
+      unreadable.put(name, reason.get());
+      return Optional.empty();
+    }
+    return Optional.of(secret.numberOf(version));
+  }
+
+  private Item item(String name, Content<KvSecret> secret) {
+    boolean isNamed = source.isNamed(name);
     return new Item(
-        found,
-        target ->
-            new LiveSecret(api, target, engine, engineConfig)
-                .compare(secret.read(), !path.endsWith("/"), !overwrite),
-        target -> new LiveSecret(api, target, engine, engineConfig).write(secret.read()),
+        name,
+        target -> {
+          KvSecret wanted = secret.read();
+          LiveSecret live = new LiveSecret(source.live, target, engineConfig);
+          LiveComparison comparison = live.compare(wanted, isNamed, !source.request.overwrite());
+          boolean isAtOldPlace =
+              !source.isCopy() && source.live.uuid().equals(source.engine.uuid());
+          return isAtOldPlace
+                  && live.isCreatedAfter(wanted)
+                  && comparison.difference().state() != State.SAME
+              ? comparison.with(comparison.difference().createdAgain())
+              : comparison;
+        },
         () ->
-            new Difference(
-                Difference.State.MISSING,
-                0,
+            Difference.of(
+                State.MISSING,
                 LiveSecret.deletion(secret.read().settings(), engineConfig).stream().toList()));
   }
 
   @Override
-  public Map<String, JsonObject> settings() {
-    return engine.isVersioned() && !engineSettings.isEmpty()
-        ? Map.of("config", engineSettings)
-        : Map.of();
+  public List<Item> settings() throws IOException, InterruptedException {
+    if (!source.live.isVersioned() || oldSettings.isEmpty()) {
+      return List.of();
+    }
+    Fields fields = Fields.ofApi().withDefaults(Json.of(LiveSecret.DELETE_AFTER, "0s"));
+    Item item = new JsonItem(oldSettings, fields).asSettings(SETTINGS, source.live);
+    if (!hasSecretNamedLikeSettings) {
+      return List.of(item);
+    }
+    // A token that may only use that secret is enough for its path.
+    if (source.live.exists() && source.isNamed(SETTINGS) && source.live.readConfig().isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        new Item(SETTINGS, item.comparer(), item.inNewEngine(), " (the engine's settings)"));
   }
 
   @Override
   public String lostWithEngine() {
-    return engine.isVersioned()
+    return source.live.isVersioned()
         ? "the older versions of its secrets, and without secrets that were deleted at that time"
         : "";
   }
 
-  /** Leaves out the cluster's data. */
   @Override
-  public String toString() {
-    return path;
+  public Set<String> deleted() {
+    return deleted;
+  }
+
+  @Override
+  public Map<String, String> explainAbsence(List<String> names) throws IOException {
+    Map<String, String> reasons = new HashMap<>();
+    List<String> unexplained = new ArrayList<>();
+    for (String name : names) {
+      boolean isFolder = name.isEmpty() || name.endsWith("/");
+      long count = isFolder ? deleted.stream().filter(each -> each.startsWith(name)).count() : 0;
+      if (count > 0) {
+        reasons.put(
+            name,
+            "All %d secrets in %s were deleted before the snapshot was taken."
+                .formatted(count, source.show(name)));
+      } else if (unreadable.containsKey(name)) {
+        reasons.put(name, unreadable.get(name));
+      } else {
+        reasons.put(name, KvSecrets.absence(source.show(name)));
+        unexplained.add(source.engine.mount().path() + name);
+      }
+    }
+    if (!unexplained.isEmpty()) {
+      secrets.requireAbsent(source.engine.mount(), unexplained);
+    }
+    return reasons;
   }
 }

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.recover.online;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
@@ -11,14 +10,14 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.Mount;
 
 /**
- * A secrets engine of the live cluster.
+ * A secrets engine or login method of the live cluster.
  *
+ * @param api in its namespace
  * @param path with a slash at its end
- * @param type such as {@code KV v2} or {@code pki}
- * @param settings its description and those settings that are set
- * @param uuid changes when it is enabled again; absent if that must be done first
+ * @param description as the API shows it, or as the snapshot has it
+ * @param exists false if it must be enabled first
  */
-public record LiveEngine(String path, String type, JsonObject settings, Optional<String> uuid) {
+public record LiveEngine(DataApi api, String path, JsonObject description, boolean exists) {
   /**
    * Finds the engine that has {@code path}. Vault gives the same answer if there is none and if the
    * token may not use it.
@@ -26,7 +25,9 @@ public record LiveEngine(String path, String type, JsonObject settings, Optional
   public static Optional<LiveEngine> find(DataApi api, String path)
       throws IOException, InterruptedException {
     try {
-      return api.read("sys/internal/ui/mounts/" + path).map(LiveEngine::of);
+      String prefix = path.startsWith("auth/") ? "auth/" : "";
+      return api.read("sys/internal/ui/mounts/" + path)
+          .map(found -> new LiveEngine(api, prefix + found.get("path").getAsString(), found, true));
     } catch (VaultException refused) {
       if (refused.canRetry()) {
         throw refused;
@@ -37,61 +38,48 @@ public record LiveEngine(String path, String type, JsonObject settings, Optional
     }
   }
 
-  private static LiveEngine of(JsonObject found) {
-    JsonObject settings = Json.object(found, "config").orElseGet(JsonObject::new);
-    settings.add("description", found.get("description"));
-    return new LiveEngine(
-        found.get("path").getAsString(),
-        Mount.kindOf(found),
-        settings,
-        Optional.of(Json.text(found, "uuid").orElse("")));
+  /** Returns its path with its namespace. */
+  public String fullPath() {
+    return (api.namespace().isEmpty() ? "" : api.namespace() + "/") + path;
   }
 
-  /** Returns an engine that every cluster has, also if the token may use only a part of it. */
-  public static LiveEngine builtIn(Mount engine) {
-    return new LiveEngine(
-        engine.path(), engine.type(), new JsonObject(), Optional.of(engine.uuid()));
+  /** Returns its type, such as {@code KV v2} or {@code pki}. */
+  String kind() {
+    return Mount.kindOf(description);
   }
 
-  /** Returns the engine as it will be after it is enabled again at {@code path}. */
-  public static LiveEngine missing(Mount engine, String path) {
-    return new LiveEngine(path, engine.kind(), engine.settings(), Optional.empty());
-  }
-
-  /**
-   * Returns a secret's path in the API of KV v2.
-   *
-   * @param kind such as {@code data} or {@code metadata}
-   */
-  String apiPath(String secret, String kind) {
-    return path + kind + "/" + secret.substring(path.length());
-  }
-
-  /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
-  JsonObject readConfig(DataApi api) throws IOException, InterruptedException {
-    Task<JsonObject> read = () -> api.read(path + "config").orElse(Json.of());
-    return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
-  }
-
-  public boolean exists() {
-    return uuid.isPresent();
+  String uuid() {
+    return Json.text(description, "uuid").orElse("");
   }
 
   boolean isVersioned() {
-    return type.equals(Mount.KV_V2);
+    return kind().equals(Mount.KV_V2);
   }
 
-  /**
-   * Checks that the engine accepts data of the snapshot's engine. KV v2 accepts KV v1's too.
-   *
-   * @param data the path of the data, for the error message
-   */
-  public void requireType(String expected, String data) throws ExplainedException {
-    if (!type.equals(expected) && !(isVersioned() && expected.equals(Mount.KV_V1))) {
-      throw new ExplainedException(
-          "%s was in %s, but %s is %s now. Nothing was changed. With --to, choose an engine of the same type. Or disable this one, which deletes its data."
-              .formatted(data, expected, path, type));
-    }
+  Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
+    return api.read(path + name);
+  }
+
+  JsonObject write(String name, JsonObject body) throws VaultException, InterruptedException {
+    return api.write(path + name, body);
+  }
+
+  /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
+  JsonObject readConfig() throws IOException, InterruptedException {
+    Task<JsonObject> read = () -> read("config").orElse(Json.of());
+    return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
+  }
+
+  /** Returns whether it accepts the data of an engine. KV v2 accepts that of KV v1 too. */
+  boolean accepts(Mount other) {
+    return kind().equals(other.kind()) || (isVersioned() && other.kind().equals(Mount.KV_V1));
+  }
+
+  /** Returns whether it is still at its path. Another engine can have other readers. */
+  public boolean isUnchanged() throws IOException, InterruptedException {
+    return find(api, path)
+        .filter(now -> now.uuid().equals(uuid()) && now.kind().equals(kind()))
+        .isPresent();
   }
 
   /** Leaves out the cluster's data. */

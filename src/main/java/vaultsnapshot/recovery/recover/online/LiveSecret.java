@@ -14,25 +14,36 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.products.StoredFields;
-import vaultsnapshot.recovery.recover.online.Difference.State;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 
 /** A KV secret in the live cluster, as it was when this object was created. */
 final class LiveSecret {
-  private static final String DELETE_AFTER = "delete_version_after";
-
+  static final String DELETE_AFTER = "delete_version_after";
   private static final long DEFAULT_VERSIONS = 10;
-  private static final JsonObject NEW_METADATA =
-      Json.object(
-              "{\"max_versions\":0,\"cas_required\":false,\"delete_version_after\":\"0s\",\"custom_metadata\":{},\"metadata_cas_required\":false}")
-          .orElseThrow();
 
-  private final DataApi api;
-  private final String path;
+  /** The settings of a new secret. */
+  private static final JsonObject NEW_METADATA =
+      Json.of(
+          "max_versions",
+          0,
+          "cas_required",
+          false,
+          DELETE_AFTER,
+          "0s",
+          "custom_metadata",
+          Json.of(),
+          "metadata_cas_required",
+          false);
+
+  private static final Fields SETTINGS = Fields.ofApi().withDefaults(NEW_METADATA);
+
   private final LiveEngine engine;
+  private final String name;
   private final JsonObject engineConfig;
   private final Optional<JsonObject> metadata;
   private final SecretVersions versions;
@@ -40,15 +51,15 @@ final class LiveSecret {
   /**
    * Reads the secret's settings and versions if it is in KV v2.
    *
+   * @param name its path below the engine
    * @param engineConfig the live engine's settings that limit versions
    */
-  LiveSecret(DataApi api, String path, LiveEngine engine, JsonObject engineConfig)
+  LiveSecret(LiveEngine engine, String name, JsonObject engineConfig)
       throws IOException, InterruptedException {
-    this.api = api;
-    this.path = path;
     this.engine = engine;
+    this.name = name;
     this.engineConfig = engineConfig;
-    metadata = engine.isVersioned() ? api.read(engine.apiPath(path, "metadata")) : Optional.empty();
+    metadata = engine.isVersioned() ? engine.read("metadata/" + name) : Optional.empty();
     versions = new SecretVersions(metadata);
   }
 
@@ -58,51 +69,59 @@ final class LiveSecret {
    * @param named whether the user named this secret
    * @param advises whether to name a {@code vault} command instead, if that does the same
    */
-  Difference compare(KvSecret wanted, boolean named, boolean advises)
-      throws IOException, InterruptedException {
-    Set<String> shown = metadata.orElse(NEW_METADATA).keySet();
-    // Versions have the same numbers only in the same secret.
-    List<Long> destroyed =
-        named && versionOf(wanted).isPresent()
-            ? versions.destroyedBefore(versionOf(wanted).get())
-            : List.of();
-    return compareValue(wanted, named, advises)
-        .seeing(Difference.valuesOf(settings(wanted), metadata.orElse(NEW_METADATA)))
-        .losing(StoredFields.otherThan(shown, wanted.settings()))
-        .losing(
-            destroyed.isEmpty()
-                ? List.of()
-                : List.of(
-                    "its destroyed versions %s (to copy one, add --secret-version and --to)"
-                        .formatted(destroyed)));
-  }
-
-  private Difference compareValue(KvSecret wanted, boolean named, boolean advises)
+  LiveComparison compare(KvSecret wanted, boolean named, boolean advises)
       throws IOException, InterruptedException {
     Optional<JsonElement> value = readValue(wanted);
-    List<String> changes =
-        new ArrayList<>(metadata.isEmpty() ? List.of() : changedSettings(wanted));
-    long limit = Math.max(maxVersions(wanted.settings()), maxVersions(engineConfig));
-    if (changes.stream().anyMatch(change -> change.startsWith("change max_versions"))
-        && versions.count() > (limit == 0 ? DEFAULT_VERSIONS : limit)) {
+    Difference settings = compareSettings(wanted);
+    Difference difference =
+        compareValue(wanted, value, named, advises).seeing(settings.seen()).losing(settings.lost());
+    // Versions have the same numbers only in the same secret.
+    List<Long> destroyed = versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
+    if (named && !destroyed.isEmpty()) {
+      difference =
+          difference.losing(
+              List.of(
+                  "its destroyed versions %s (to copy one, add --secret-version and --to)"
+                      .formatted(destroyed)));
+    }
+    return new LiveComparison(difference, () -> write(wanted, value));
+  }
+
+  /** Returns whether Vault got this secret only after the wanted version was written. */
+  boolean isCreatedAfter(KvSecret wanted) {
+    Optional<Instant> created = metadata.flatMap(LiveSecret::createdTime);
+    Optional<Instant> written = wanted.metadata().flatMap(LiveSecret::createdTime);
+    return created.isPresent() && written.isPresent() && created.get().isAfter(written.get());
+  }
+
+  private static Optional<Instant> createdTime(JsonObject metadata) {
+    return Json.text(metadata, "created_time").filter(time -> !time.isEmpty()).map(Instant::parse);
+  }
+
+  private Difference compareValue(
+      KvSecret wanted, Optional<JsonElement> value, boolean named, boolean advises) {
+    List<String> changes = new ArrayList<>();
+    if (metadata.isPresent()) {
+      changes.addAll(compareSettings(wanted).remarks());
+    }
+    if (destroysVersions(wanted)) {
       changes.add("with this limit, the next write destroys older versions");
     }
-    if (value.isPresent() && isSame(value.get(), wanted.value())) {
+    if (hasValue(value, wanted)) {
       Optional<String> end =
           unwantedEnd(wanted).map(time -> "Vault will delete the current version at " + time);
       if (end.isPresent() && changes.isEmpty() && newVersionsEnd(wanted).isPresent()) {
-        return new Difference(State.SAME, 0, List.of(end.get() + " (delete_version_after)"));
+        return Difference.of(State.SAME, List.of(end.get() + " (delete_version_after)"));
       }
       end.ifPresent(changes::add);
-      return Difference.ofSettings(changes);
+      return Difference.ofChanges(State.DIFFERENT, changes);
     }
     // These commands leave the settings as they are.
-    Optional<String> advice =
-        named && advises && changes.isEmpty()
-            ? versionOf(wanted).flatMap(this::adviceFor)
-            : Optional.empty();
-    if (advice.isPresent()) {
-      return Difference.because(advice.get());
+    if (named && advises && changes.isEmpty()) {
+      Optional<String> advice = versionOf(wanted).flatMap(this::adviceFor);
+      if (advice.isPresent()) {
+        return Difference.because(advice.get());
+      }
     }
     newVersionsEnd(wanted).ifPresent(changes::add);
     long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
@@ -110,20 +129,33 @@ final class LiveSecret {
       changes.add("version %d comes back as version 1".formatted(number));
     }
     if (value.isEmpty()) {
-      return new Difference(State.MISSING, 0, changes);
+      return Difference.of(State.MISSING, changes).seeing(versions.current());
     }
-    changes.addAll(changedFields(value.get(), wanted.data()));
-    // The old limit of versions is written before the value.
-    if (!engine.isVersioned()
-        || Stream.of(metadata.orElse(NEW_METADATA), wanted.settings())
-            .anyMatch(own -> Math.max(maxVersions(own), maxVersions(engineConfig)) == 1)) {
+    changes.addAll(changedEntries(value.get(), wanted.data()));
+    if (keepsNoOldVersion(wanted)) {
       changes.add("this can't be undone");
-      return new Difference(State.LOSES_VALUE, value.get().hashCode(), changes);
+      return Difference.of(State.LOSES_VALUE, changes)
+          .seeing(value.get())
+          .seeing(versions.current());
     }
     changes.add(
         "to undo this later, run: vault kv rollback -version=%d %s"
             .formatted(versions.current(), quotedPath()));
-    return new Difference(State.DIFFERENT, value.get().hashCode(), changes);
+    return Difference.of(State.DIFFERENT, changes).seeing(value.get());
+  }
+
+  private boolean destroysVersions(KvSecret wanted) {
+    long limit = Math.max(maxVersions(wanted.settings()), maxVersions(engineConfig));
+    return !wanted.settings().isEmpty()
+        && maxVersions(wanted.settings()) != maxVersions(metadata.orElse(NEW_METADATA))
+        && versions.count() > (limit == 0 ? DEFAULT_VERSIONS : limit);
+  }
+
+  /** The old limit of versions is written before the value. */
+  private boolean keepsNoOldVersion(KvSecret wanted) {
+    return !engine.isVersioned()
+        || Stream.of(metadata.orElse(NEW_METADATA), wanted.settings())
+            .anyMatch(own -> Math.max(maxVersions(own), maxVersions(engineConfig)) == 1);
   }
 
   /** Returns when Vault will delete the present version, if the snapshot's version had no end. */
@@ -150,7 +182,7 @@ final class LiveSecret {
   private Optional<JsonElement> readValue(KvSecret wanted)
       throws IOException, InterruptedException {
     if (!engine.isVersioned()) {
-      return api.read(path).map(data -> data);
+      return engine.read(name).map(data -> data);
     }
     if (metadata.isEmpty()) {
       return Optional.empty();
@@ -158,7 +190,7 @@ final class LiveSecret {
     // A version never changes, so its number and time are enough.
     return versionOf(wanted).filter(versions::isReadable).equals(Optional.of(versions.current()))
         ? Optional.of(wanted.value())
-        : api.read(engine.apiPath(path, "data")).map(version -> version.get("data"));
+        : engine.read("data/" + name).map(version -> version.get("data"));
   }
 
   /** Returns the number of the wanted version if Vault has or had the same one. */
@@ -172,34 +204,41 @@ final class LiveSecret {
         .map(version -> version.get("version").getAsLong());
   }
 
+  private boolean hasValue(Optional<JsonElement> value, KvSecret wanted) {
+    return value.isPresent() && isSame(value.get(), wanted.value());
+  }
+
   /** KV v2 rounds large numbers in its answers. KV v1 returns them as they are. */
   private boolean isSame(JsonElement live, JsonElement wanted) {
     return engine.isVersioned() ? live.equals(wanted) : Json.isIdentical(live, wanted);
   }
 
-  private List<String> changedSettings(KvSecret wanted) {
+  /** A secret of KV v1 has no settings, so the present ones stay. */
+  private Difference compareSettings(KvSecret wanted) {
+    if (wanted.settings().isEmpty()) {
+      return Difference.SAME;
+    }
     JsonObject live = metadata.orElse(NEW_METADATA).deepCopy();
-    live.add("custom_metadata", Json.objectOrEmpty(live, "custom_metadata"));
-    return EngineSettings.changes(settings(wanted), live);
+    live.keySet().retainAll(NEW_METADATA.keySet());
+    return new JsonItem(wanted.settings(), SETTINGS).differenceTo(live, State.DIFFERENT);
   }
 
-  /** Adds the settings that are off. A secret of KV v1 has none, so the present ones stay. */
-  private static JsonObject settings(KvSecret wanted) {
-    JsonObject settings = wanted.settings().isEmpty() ? Json.of() : NEW_METADATA.deepCopy();
-    settings.asMap().putAll(wanted.settings().asMap());
-    return settings;
-  }
-
-  /** Names the fields, because their values are secret. */
-  private List<String> changedFields(JsonElement value, JsonObject wanted) {
-    JsonObject live = value instanceof JsonObject fields ? fields : new JsonObject();
-    Set<String> names = new TreeSet<>(live.keySet());
-    names.addAll(wanted.keySet());
-    return names.stream()
-        .filter(name ->
-            !live.has(name) || !wanted.has(name) || !isSame(live.get(name), wanted.get(name)))
-        .map(name -> (!live.has(name) ? "add " : wanted.has(name) ? "change " : "remove ") + name)
-        .toList();
+  /** Names the entries of the value, which are secret. Unlike settings, none of them is unset. */
+  private List<String> changedEntries(JsonElement value, JsonObject wanted) {
+    JsonObject live = value instanceof JsonObject entries ? entries : new JsonObject();
+    Set<String> keys = new TreeSet<>(live.keySet());
+    keys.addAll(wanted.keySet());
+    List<String> changes = new ArrayList<>();
+    for (String key : keys) {
+      if (!live.has(key)) {
+        changes.add("add " + key);
+      } else if (!wanted.has(key)) {
+        changes.add("remove " + key);
+      } else if (!isSame(live.get(key), wanted.get(key))) {
+        changes.add("change " + key);
+      }
+    }
+    return changes;
   }
 
   private static long maxVersions(JsonObject settings) {
@@ -251,34 +290,31 @@ final class LiveSecret {
                 rollback ? "\nvault kv rollback -version=" + version + " " + quotedPath() : ""));
   }
 
-  /** Writes the value, and in KV v2 also the settings. Fails if the secret has changed. */
-  void write(KvSecret wanted) throws IOException, InterruptedException {
+  /**
+   * Writes the value, and in KV v2 also the settings. There it fails if the secret has got another
+   * version since it was compared.
+   */
+  private void write(KvSecret wanted, Optional<JsonElement> comparedValue)
+      throws IOException, InterruptedException {
     if (!engine.isVersioned()) {
-      api.write(path, wanted.data(), wanted.data());
+      engine.api().write(engine.path() + name, wanted.data(), wanted.data());
       return;
     }
     // The settings come first, because they limit how long the new version stays.
     Optional<VaultException> refused = Optional.empty();
-    if (!changedSettings(wanted).isEmpty()) {
-      try {
-        JsonObject body = settings(wanted);
-        // OpenBao can demand the number of the present settings. Vault ignores it.
-        body.addProperty(
-            "metadata_cas",
-            metadata
-                .flatMap(live -> Json.wholeNumber(live, "current_metadata_version"))
-                .orElse(0L));
-        api.write(engine.apiPath(path, "metadata"), body, wanted.settings());
-      } catch (VaultException failure) {
-        refused = Optional.of(failure);
+    try {
+      if (compareSettings(wanted).state() != State.SAME) {
+        writeSettings(wanted);
       }
+    } catch (VaultException failure) {
+      refused = Optional.of(failure);
     }
     // Vault decides on a version's end when it is written, so only a new one stays.
-    if (readValue(wanted).filter(live -> isSame(live, wanted.value())).isEmpty()
+    if (!hasValue(comparedValue, wanted)
         || (unwantedEnd(wanted).isPresent() && newVersionsEnd(wanted).isEmpty())) {
       JsonObject options = Json.of("cas", versions.current());
       JsonObject body = Json.of("options", options, "data", wanted.value());
-      api.write(engine.apiPath(path, "data"), body, wanted.data());
+      engine.api().write(engine.path() + "data/" + name, body, wanted.data());
     }
     if (refused.isPresent()) {
       throw new ExplainedException(
@@ -287,7 +323,17 @@ final class LiveSecret {
     }
   }
 
+  private void writeSettings(KvSecret wanted) throws VaultException, InterruptedException {
+    JsonObject body = NEW_METADATA.deepCopy();
+    body.asMap().putAll(wanted.settings().asMap());
+    // OpenBao can demand the number of the present settings. Vault ignores it.
+    body.addProperty(
+        "metadata_cas",
+        Json.wholeNumber(metadata.orElse(NEW_METADATA), "current_metadata_version").orElse(0L));
+    engine.api().write(engine.path() + "metadata/" + name, body, wanted.settings());
+  }
+
   private String quotedPath() {
-    return api.arguments(path);
+    return engine.api().arguments(engine.path() + name);
   }
 }

@@ -5,72 +5,72 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
 
 /**
  * A secrets engine of a snapshot that the live cluster no longer has.
  *
- * @param path where to enable it again, with a slash at its end
- * @param shownPath the same with the namespace that the user has typed before it
+ * @param live where to enable it again, with the description from the snapshot
+ * @param shownPath that path as the user types it
  */
-public record MissingEngine(DataApi api, Mount engine, String path, String shownPath) {
+public record MissingEngine(LiveEngine live, Mount stored, String shownPath) {
   private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
 
   /** Returns the command that enables it. */
   public String command() {
-    List<String> options = new ArrayList<>();
-    if (!path.equals(shownPath)) {
-      options.add("-namespace=" + Printable.shellWord(api.namespace()));
+    List<String> words = new ArrayList<>(List.of("vault secrets enable"));
+    if (!live.path().equals(shownPath)) {
+      words.add("-namespace=" + Printable.shellWord(live.api().namespace()));
     }
-    options.add("-path=" + Printable.shellWord(path.replaceFirst("/$", "")));
-    version().ifPresent(number -> options.add("-version=" + number));
-    Json.wholeNumber(engine.settings(), "max_lease_ttl")
-        .ifPresent(seconds -> options.add("-max-lease-ttl=" + seconds + "s"));
-    flags().forEach(flag -> options.add("-" + flag.replace('_', '-')));
-    return "vault secrets enable " + String.join(" ", options) + " " + engine.type();
+    words.add("-path=" + Printable.shellWord(mountPath()));
+    Json.text(options(), "version")
+        .ifPresent(number -> words.add("-version=" + Printable.shellWord(number)));
+    Json.wholeNumber(stored.settings(), "max_lease_ttl")
+        .ifPresent(seconds -> words.add("-max-lease-ttl=" + seconds + "s"));
+    flags().forEach(flag -> words.add("-" + flag.replace('_', '-')));
+    words.add(stored.type());
+    return String.join(" ", words);
+  }
+
+  private String mountPath() {
+    return live.path().replaceFirst("/$", "");
+  }
+
+  private JsonObject options() {
+    return Json.objectOrEmpty(stored.description(), "options");
   }
 
   private Stream<String> flags() {
     return Stream.of("local", "seal_wrap", "external_entropy_access")
-        .filter(name -> Json.flag(engine.description(), name).orElse(false));
+        .filter(name -> Json.flag(stored.description(), name).orElse(false));
   }
 
-  private Optional<String> version() {
-    return switch (engine.kind()) {
-      case Mount.KV_V1 -> Optional.of("1");
-      case Mount.KV_V2 -> Optional.of("2");
-      default -> Optional.empty();
-    };
-  }
-
-  /** Enables it with its old settings, and waits until it can be used. */
+  /** Enables it with its stored type, options and settings, and waits until it can be used. */
   public void enable() throws IOException, InterruptedException {
     JsonObject body =
         Json.of(
-            "type", engine.type(),
-            "description", Json.text(engine.description(), "description").orElse(""),
-            "options", Json.of("version", version()),
-            "config", engine.settings());
+            "type", stored.type(),
+            "description", Json.text(stored.description(), "description").orElse(""),
+            "options", options(),
+            "config", stored.settings());
     flags().forEach(flag -> body.addProperty(flag, true));
-    api.write("sys/mounts/" + path.replaceFirst("/$", ""), body);
-    // A standby of OpenBao learns of it a moment later.
-    Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> LiveEngine.find(api, path).isPresent());
-    if (version().equals(Optional.of("2"))) {
-      awaitUpgrade();
+    if (!Plugin.of(stored).version().isEmpty()) {
+      body.addProperty("plugin_version", Plugin.of(stored).version());
     }
-  }
-
-  /** A new KV v2 engine refuses all requests for a moment. */
-  private void awaitUpgrade() throws IOException, InterruptedException {
-    if (!Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> api.read(path + "config").isPresent())) {
+    live.api().write("sys/mounts/" + mountPath(), body);
+    // A standby of OpenBao learns of it a moment later.
+    Polling.REAL_TIME.until(
+        UPGRADE_LIMIT, () -> LiveEngine.find(live.api(), live.path()).isPresent());
+    // A new KV v2 engine refuses all requests for a moment.
+    if (live.isVersioned()
+        && !Polling.REAL_TIME.until(UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
       // This request fails with Vault's reason.
-      api.read(path + "config");
+      live.read("config");
     }
   }
 }

@@ -1,146 +1,114 @@
 package vaultsnapshot.recovery.recover.online;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 
-/** The settings of engines and login methods that {@code vault secrets tune} changes. */
-record MountSettings(DataApi api, List<Mount> mounts) implements ApiItems {
-  private static final JsonPrimitive SYSTEM = new JsonPrimitive("system");
-
-  /** What to send to switch a setting off. */
-  private static final JsonObject RESET =
-      Json.of(
+/** The settings of an engine or login method that {@code vault secrets tune} changes. */
+final class MountSettings {
+  /** The fields of the mount table that are written, or that the server computes. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          "table",
+          "path",
+          "type",
           "description",
-          "",
-          "default_lease_ttl",
-          SYSTEM,
-          "max_lease_ttl",
-          SYSTEM,
-          "listing_visibility",
-          "",
-          "audit_non_hmac_request_keys",
-          List.of(),
-          "audit_non_hmac_response_keys",
-          List.of(),
-          "passthrough_request_headers",
-          List.of(),
-          "allowed_response_headers",
-          List.of(),
-          "trim_request_trailing_slashes",
-          false,
-          "token_type",
-          "default-service",
-          "user_lockout_config",
-          Json.of());
+          "config",
+          "options",
+          "local",
+          "seal_wrap",
+          "external_entropy_access",
+          "plugin_version",
+          "uuid",
+          "backend_aware_uuid",
+          "accessor",
+          "namespace_id",
+          "tainted",
+          "running_plugin_version",
+          "running_sha256");
+
+  private static final List<String> LIFETIMES = List.of("default_lease_ttl", "max_lease_ttl");
+  private static final String LOCKOUT = "user_lockout_config";
 
   /** By their stored numbers. */
   private static final List<String> TOKEN_TYPES =
       List.of("default-service", "service", "batch", "default-service", "default-batch");
 
-  @Override
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    for (Mount mount : mounts) {
-      String path = (mount.isLogin() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
-      receiver.accept(
-          new Item(path, target -> compare(mount, target), target -> write(mount, target)));
-    }
+  private MountSettings() {}
+
+  /** Returns the item for the path of an engine itself. */
+  static Item ofEngine(Mount stored, LiveEngine live) {
+    return new Item(
+        "",
+        _ -> {
+          LiveEngine now = LiveEngine.find(live.api(), live.path()).orElse(live);
+          return compare(stored, now, live.exists() ? State.LOSES_VALUE : State.MISSING);
+        },
+        () -> Difference.MISSING.losing(StoredFields.otherThan(KNOWN, stored.description())));
   }
 
-  private Difference compare(Mount mount, String target) throws IOException, InterruptedException {
-    LiveEngine live = find(target);
-    JsonObject wanted = wanted(mount);
-    List<String> lost = new ArrayList<>(StoredFields.otherThan(RESET.keySet(), wanted));
-    lost.removeIf(name -> wanted.get(name).equals(live.settings().get(name)));
-    if (!live.type().equals(mount.kind()) && mount.hasUserData()) {
-      lost.add("its type or version of KV");
-    }
-    return Difference.ofSettings(changed(wanted, live).stream().map("change "::concat).toList())
-        .needsOverwrite(live.settings())
-        .losing(lost);
+  /** Returns the item below {@code sys/} that {@code diff} shows for an engine's settings. */
+  static Item ofTuning(Engine engine, DataApi api) {
+    return new Item(
+        nameOf(engine.mount().path()),
+        target -> {
+          LiveEngine live = findTuned(engine, target, api);
+          LiveComparison comparison = compare(engine.mount(), live, State.LOSES_VALUE);
+          if (live.kind().equals(engine.mount().kind()) || !engine.mount().hasUserData()) {
+            return comparison;
+          }
+          String problem =
+              "It was %s, and is %s now. Vault can't change that back."
+                  .formatted(engine.mount().kind(), live.kind());
+          return comparison.with(comparison.difference().failing(List.of(problem)));
+        });
   }
 
-  private void write(Mount mount, String target) throws IOException, InterruptedException {
-    JsonObject wanted = wanted(mount);
-    JsonObject body = new JsonObject();
-    changed(wanted, find(target)).forEach(name -> body.add(name, valueOf(wanted, name)));
-    if (body.has("user_lockout_config")) {
-      JsonObject lockout = Json.objectOrEmpty(wanted, "user_lockout_config");
-      JsonObject sent =
-          Json.of("lockout_disable", Json.flag(lockout, "user_lockout_disable").orElse(false));
-      Stream.of("lockout_threshold", "lockout_duration", "lockout_counter_reset_duration")
-          .forEach(name ->
-              sent.addProperty(
-                  name, Json.wholeNumber(lockout, "user_" + name).orElse(0L).toString()));
-      body.add("user_lockout_config", sent);
-    }
-    api.write(target, body);
+  private static String nameOf(String enginePath) {
+    return (enginePath.startsWith("auth/") ? "" : "mounts/") + enginePath + "tune";
   }
 
-  private LiveEngine find(String target) throws IOException, InterruptedException {
-    String path = target.replaceFirst("^sys/(mounts/)?", "").replaceFirst("tune$", "");
-    LiveEngine live =
-        LiveEngine.find(api, path)
-            .filter(engine ->
-                target.endsWith(engine.path() + "tune") || path.equals("auth/" + engine.path()))
-            .orElseThrow(() ->
-                new ExplainedException("Vault has no %s. Recover that first.".formatted(path)));
-    readExactly(api, target.replaceFirst("/tune$", ""), live);
-    return live;
-  }
-
-  /**
-   * HashiCorp Vault tells a lifetime that isn't set from the server's default only at this path.
-   * Returns whether the token may read it.
-   */
-  private static boolean readExactly(DataApi api, String path, LiveEngine live)
+  private static LiveEngine findTuned(Engine engine, String target, DataApi api)
       throws IOException, InterruptedException {
-    Task<Optional<JsonObject>> read = () -> api.read(path);
-    Optional<JsonObject> mount = Task.unlessRefused(read).flatMap(answer -> answer);
-    mount.ifPresent(
-        found -> live.settings().asMap().putAll(Json.objectOrEmpty(found, "config").asMap()));
-    return mount.isPresent();
-  }
-
-  /** Returns what switches off the settings that an engine didn't have then. */
-  static JsonObject resets(DataApi api, JsonObject then, LiveEngine live)
-      throws IOException, InterruptedException {
-    boolean isExact = readExactly(api, "sys/mounts/" + live.path().replaceFirst("/$", ""), live);
-    JsonObject resets = new JsonObject();
-    changed(then, live).stream()
-        .filter(name -> !then.has(name) && (isExact || !name.endsWith("_lease_ttl")))
-        .forEach(name -> resets.add(name, RESET.get(name)));
-    return resets;
-  }
-
-  private static List<String> changed(JsonObject wanted, LiveEngine live) {
-    return RESET.keySet().stream()
-        .filter(name -> !valueOf(wanted, name).equals(valueOf(live.settings(), name)))
-        .toList();
-  }
-
-  /** Makes a setting comparable, whether it is missing, empty or has its default. */
-  private static JsonElement valueOf(JsonObject settings, String name) {
-    JsonElement value = settings.has(name) ? settings.get(name).deepCopy() : JsonNull.INSTANCE;
-    if (value instanceof JsonObject fields) {
-      fields.entrySet().removeIf(field -> !StoredFields.isSet(field.getValue()));
+    String path = target.replaceFirst("^mounts/", "").replaceFirst("tune$", "");
+    if (path.equals(engine.mount().path())) {
+      Optional<LiveEngine> itself = new LiveEngines(api).find(engine);
+      if (itself.isPresent()) {
+        return itself.get();
+      }
     }
-    return StoredFields.isSet(value) && !value.equals(new JsonPrimitive("default"))
-        ? value
-        : RESET.get(name);
+    return LiveEngine.find(api, path)
+        .filter(live -> live.path().equals(path))
+        .orElseThrow(
+            () -> new ExplainedException("Vault has no %s. Recover that first.".formatted(path)));
+  }
+
+  private static LiveComparison compare(Mount stored, LiveEngine engine, State whenDifferent)
+      throws IOException, InterruptedException {
+    JsonObject wanted = wanted(stored);
+    JsonObject live = read(engine, wanted);
+    Fields fields = Fields.ofApi().withDefaults(Json.of("token_type", TOKEN_TYPES.getFirst()));
+    // These can only be set when an engine is enabled.
+    fields.ignores("force_no_cache plugin_name");
+    JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
+    return new LiveComparison(
+        item.differenceTo(live, whenDifferent),
+        () -> engine.api().write("sys/" + nameOf(engine.path()), body(item.changesTo(live), live)));
   }
 
   /** Returns the stored settings as the API shows them. */
@@ -150,9 +118,9 @@ record MountSettings(DataApi api, List<Mount> mounts) implements ApiItems {
         .filter(number -> number < TOKEN_TYPES.size())
         .ifPresent(
             number -> settings.addProperty("token_type", TOKEN_TYPES.get(number.intValue())));
-    JsonObject lockout = Json.objectOrEmpty(settings, "user_lockout_config");
+    JsonObject lockout = Json.objectOrEmpty(settings, LOCKOUT);
     settings.add(
-        "user_lockout_config",
+        LOCKOUT,
         Json.of(
             "user_lockout_threshold", Json.wholeNumber(lockout, "lockout_threshold"),
             "user_lockout_duration",
@@ -160,6 +128,59 @@ record MountSettings(DataApi api, List<Mount> mounts) implements ApiItems {
             "user_lockout_counter_reset_duration",
                 Optional.ofNullable(lockout.get("lockout_counter_reset")).map(Mount::seconds),
             "user_lockout_disable", Json.flag(lockout, "disable_lockout")));
+    return withOtherSettings(settings, mount.description());
+  }
+
+  private static JsonObject read(LiveEngine engine, JsonObject wanted)
+      throws IOException, InterruptedException {
+    String path = (engine.path().startsWith("auth/") ? "sys/" : "sys/mounts/") + engine.path();
+    Optional<JsonObject> exact =
+        Task.unlessRefused(() -> engine.api().read(path.replaceFirst("/$", "")))
+            .orElse(Optional.empty());
+    JsonObject description = exact.orElse(engine.description());
+    JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
+    if (exact.isEmpty()) {
+      // Elsewhere, HashiCorp Vault shows the server's default for a lifetime that isn't set.
+      LIFETIMES.stream().filter(name -> !wanted.has(name)).forEach(settings::remove);
+    }
+    settings.asMap().remove("token_type", new JsonPrimitive("default"));
+    return withOtherSettings(settings, description);
+  }
+
+  /** Adds what the mount table has beside its settings. An engine's version of KV can't go back. */
+  private static JsonObject withOtherSettings(JsonObject settings, JsonObject description) {
+    JsonObject options = Json.objectOrEmpty(description, "options").deepCopy();
+    options.remove("version");
+    settings.add("options", options);
+    settings.add("description", description.get("description"));
+    String version = Json.text(description, "plugin_version").orElse("");
+    settings.addProperty("plugin_version", new Plugin("", version).version());
+    Json.objectOrEmpty(settings, LOCKOUT)
+        .entrySet()
+        .removeIf(field -> !Fields.isSet(field.getValue()));
     return settings;
+  }
+
+  /** The API takes some settings in another form than it shows them. */
+  private static JsonObject body(JsonObject changes, JsonObject live) {
+    for (String name : LIFETIMES) {
+      changes.asMap().replace(name, new JsonPrimitive(0), new JsonPrimitive("system"));
+    }
+    if (changes.get("options") instanceof JsonObject options) {
+      // It keeps the options that aren't sent, and removes empty ones.
+      Json.objectOrEmpty(live, "options")
+          .keySet()
+          .forEach(name -> options.asMap().putIfAbsent(name, new JsonPrimitive("")));
+    }
+    if (changes.get(LOCKOUT) instanceof JsonObject lockout) {
+      JsonObject sent =
+          Json.of("lockout_disable", Json.flag(lockout, "user_lockout_disable").orElse(false));
+      for (String name :
+          List.of("lockout_threshold", "lockout_duration", "lockout_counter_reset_duration")) {
+        sent.addProperty(name, Json.wholeNumber(lockout, "user_" + name).orElse(0L).toString());
+      }
+      changes.add(LOCKOUT, sent);
+    }
+    return changes;
   }
 }

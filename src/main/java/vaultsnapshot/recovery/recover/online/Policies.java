@@ -5,21 +5,19 @@ import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.StoredFields;
-import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -27,10 +25,9 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  *
  * @param policies by their names
  */
-record Policies(DataApi api, Products products, Map<String, JsonObject> policies)
-    implements ApiItems {
-  static final String PATH = "sys/policies/acl/";
-  private static final Pattern PATHS = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
+record Policies(LiveEngine system, Products products, Map<String, JsonObject> policies) {
+  static final String FOLDER = "policies/acl/";
+  private static final String EXPIRATION = "expiration";
 
   /** Vault writes these itself, and refuses changes. */
   private static final Set<String> BUILT_IN = Set.of("root", "response-wrapping", "control-group");
@@ -58,26 +55,16 @@ record Policies(DataApi api, Products products, Map<String, JsonObject> policies
       @SerializedName("AllowSlashesInIdentityTemplates") Optional<Boolean> allowsSlashes,
       @SerializedName("AllowWildcardsInIdentityTemplates") Optional<Boolean> allowsWildcards) {}
 
-  /** Returns the API's path if this is one of a policy. Vault stores their names in lower case. */
-  static String apiPath(String path) {
-    Matcher policy = PATHS.matcher(path);
-    return policy.matches()
-        ? PATH + (policy.group(1) == null ? "" : policy.group(1).toLowerCase(Locale.ROOT))
-        : path;
-  }
-
-  @Override
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+  void read(Receiver<Item> receiver) throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
       if (!BUILT_IN.contains(policy.getKey())) {
-        String path = PATH + policy.getKey();
+        String name = FOLDER + policy.getKey();
         JsonObject stored = policy.getValue();
-        Content<JsonObject> wanted = () -> body(StoredJson.read(path, stored, Stored.class));
         receiver.accept(
             new Item(
-                    path,
-                    target -> compare(target, wanted.read()),
-                    target -> write(target, wanted.read()))
+                    name,
+                    target ->
+                        compare(target, body(StoredJson.read("sys/" + name, stored, Stored.class))))
                 .losing(() -> StoredFields.otherThan(KNOWN, stored))
                 .losing(() -> products.lostOptions(ProductOptions.POLICY, stored)));
       }
@@ -99,11 +86,16 @@ record Policies(DataApi api, Products products, Map<String, JsonObject> policies
             ? policy.allowsSlashes().orElse(false)
             : policy.templated().orElse(false);
     return Json.of(
-        "policy", policy.text(),
-        "expiration", end.map(Instant::toString),
-        "cas_required", policy.casRequired().orElse(false),
-        "allow_slashes_in_identity_templates", slashes,
-        "allow_wildcards_in_identity_templates", policy.allowsWildcards().orElse(false));
+        "policy",
+        policy.text(),
+        EXPIRATION,
+        end.map(Instant::toString),
+        "cas_required",
+        policy.casRequired().orElse(false),
+        "allow_slashes_in_identity_templates",
+        slashes,
+        "allow_wildcards_in_identity_templates",
+        policy.allowsWildcards().orElse(false));
   }
 
   /** Go stores the year 1 if there is no time. */
@@ -113,42 +105,35 @@ record Policies(DataApi api, Products products, Map<String, JsonObject> policies
         .map(time -> OffsetDateTime.parse(time).toInstant());
   }
 
-  private Difference compare(String target, JsonObject wanted)
+  private LiveComparison compare(String target, JsonObject wanted)
       throws IOException, InterruptedException {
-    Optional<JsonObject> live = api.read(target);
-    Optional<String> end = Json.text(wanted, "expiration");
-    if (live.isEmpty()) {
-      return new Difference(
-          Difference.State.MISSING, 0, end.map("it expires at "::concat).stream().toList());
+    Optional<JsonObject> live = system.read(target);
+    if (live.isPresent()) {
+      // The server shows the time in its own zone.
+      Optional<Instant> end = Json.text(live.get(), EXPIRATION).flatMap(Policies::time);
+      live.get().addProperty(EXPIRATION, end.map(Instant::toString).orElse(""));
     }
-    JsonObject others = wanted.deepCopy();
-    others.remove("expiration");
-    Difference difference = Difference.ofSettings(others, live.get());
-    List<String> changes = new ArrayList<>(difference.remarks());
-    changes.replaceAll(change -> change.replace("change policy", "change the text"));
-    if (!end.flatMap(Policies::time)
-        .equals(Json.text(live.get(), "expiration").flatMap(Policies::time))) {
-      changes.add("change expiration");
-    }
-    return changes.isEmpty()
-        ? difference
-        : new Difference(
-            Difference.State.LOSES_VALUE, live.get().hashCode(), changes, difference.lost());
-  }
-
-  private void write(String target, JsonObject wanted) throws IOException, InterruptedException {
+    JsonObject body = wanted.deepCopy();
     if (products.toOpenBao()) {
-      // A policy can demand the number of its present version. -1 means that there is none.
-      Optional<JsonObject> live = api.read(target);
-      (live.isEmpty() ? Optional.of(-1L) : Json.wholeNumber(live.get(), "version"))
-          .ifPresent(version -> wanted.addProperty("cas", version));
+      // OpenBao refuses the write if the policy has another version now. -1 means that there is
+      // none.
+      Optional<Long> version =
+          live.isEmpty() ? Optional.of(-1L) : Json.wholeNumber(live.get(), "version");
+      version.ifPresent(number -> body.addProperty("cas", number));
     }
-    api.write(target, wanted);
+    // The API replaces all fields of a policy.
+    LiveComparison comparison =
+        new JsonItem(wanted, Fields.ofApi().ignores("name version modified"))
+            .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
+    Optional<String> end = Json.text(wanted, EXPIRATION);
+    return live.isEmpty() && end.isPresent()
+        ? comparison.with(Difference.of(State.MISSING, List.of("it expires at " + end.get())))
+        : comparison;
   }
 
   /** Leaves out the cluster's data. */
   @Override
   public String toString() {
-    return PATH;
+    return FOLDER;
   }
 }

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
  * A CA certificate as a PKI engine stores it.
@@ -110,6 +112,20 @@ record StoredIssuer(
         .filter(list -> urls.get(list) instanceof JsonArray)
         .forEach(list -> settings.add(list, urls.get(list)));
     return settings;
+  }
+
+  /** Returns the settings for a comparison with the API's answer. */
+  JsonItem asApiItem(JsonObject entry, boolean forOpenBao) {
+    JsonObject settings = settings(entry, forOpenBao);
+    Fields fields =
+        Fields.ofApi()
+            .ignores("issuer_id key_id certificate ca_chain manual_chain")
+            .ignores("revoked revocation_time revocation_time_rfc3339");
+    // The server chooses what the snapshot leaves to it, or what this product lacks.
+    Stream.of("usage", "leaf_not_after_behavior", "revocation_signature_algorithm")
+        .filter(name -> !settings.has(name))
+        .forEach(fields::ignores);
+    return new JsonItem(settings, fields).omitting(List.of("enable_aia_url_templating"));
   }
 
   /** Names the fields and values that {@link #settings} can't express. */

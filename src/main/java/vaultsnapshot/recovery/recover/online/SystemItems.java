@@ -1,44 +1,124 @@
 package vaultsnapshot.recovery.recover.online;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.tasks.Receiver;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.items.Autopilot;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
-/** The kinds of items below {@code sys/}. */
-record SystemItems(List<ApiItems> kinds) implements ApiItems {
-  /** Reads only the kinds that the selection can contain. */
-  static SystemItems of(
-      DataApi api, Task<Products> products, Namespace snapshot, Mount system, Selection selection)
-      throws IOException, InterruptedException {
-    List<ApiItems> kinds = new ArrayList<>();
-    if (selection.touches("sys/quotas/") || selection.touches("sys/policies/password/")) {
-      kinds.add(SystemSettings.of(api, snapshot, system));
-    }
-    if (selection.touches("sys/mounts/") || selection.touches("sys/auth/")) {
-      kinds.add(new MountSettings(api, snapshot.mounts()));
-    }
-    if (kinds.isEmpty() || selection.touches(Policies.PATH)) {
-      kinds.add(new Policies(api, products.run(), snapshot.policies()));
-    }
-    return new SystemItems(kinds);
+/**
+ * The items below {@code sys/}: policies, the settings of engines, quotas and autopilot. The pause
+ * uses the quotas, and a restore can lose nodes with old settings of autopilot, so neither may come
+ * back in a pause.
+ */
+final class SystemItems implements ApiItems {
+  private static final String QUOTA_SETTINGS = "quotas/config";
+  private static final Pattern RECORDS =
+      Pattern.compile("password_policy/.+|quotas/(config|rate-limit/.+)");
+
+  private final OnlineEngine source;
+
+  SystemItems(OnlineEngine source) {
+    this.source = source;
   }
 
   @Override
   public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    for (ApiItems kind : kinds) {
-      kind.read(receiver);
+    Receiver<Item> ifWanted =
+        item -> {
+          if (source.wants(item.name())) {
+            receiver.accept(item);
+          }
+        };
+    if (source.touches(Policies.FOLDER)) {
+      new Policies(source.live, source.products(), source.home().policies()).read(ifWanted);
+    }
+    if (source.touches("quotas/") || source.touches("policies/password/")) {
+      readQuotasAndPasswordPolicies(ifWanted);
+    }
+    for (Mount mount : source.home().mounts()) {
+      ifWanted.accept(
+          MountSettings.ofTuning(new Engine(source.engine.namespace(), mount), source.live.api()));
+    }
+    // Old settings can remove nodes from the cluster, so they never come back as a part of a
+    // folder.
+    if (source.isNamed(Autopilot.NAME) && source.engine.namespace().isEmpty()) {
+      JsonObject stored = source.snapshot.snapshot().json(Autopilot.RECORD).orElse(Json.of());
+      JsonItem settings = new JsonItem(Autopilot.settings(stored), Fields.ofApi());
+      ifWanted.accept(settings.asSettings(Autopilot.NAME, source.live));
     }
   }
 
-  @Override
-  public Optional<Pattern> records() {
-    return Optional.of(Pattern.compile("(?s)(policy|password_policy|quotas)/.+"));
+  private void readQuotasAndPasswordPolicies(Receiver<Item> receiver)
+      throws IOException, InterruptedException {
+    Map<String, JsonObject> records = source.home().entries(source.engine.mount(), RECORDS);
+    JsonObject defaults = ItemTable.find("system", QUOTA_SETTINGS).fields().defaults();
+    // Quotas exist only in the root namespace.
+    if (source.engine.namespace().isEmpty()) {
+      records.putIfAbsent(QUOTA_SETTINGS, defaults);
+    }
+    boolean isFromPause = ClientPause.isIn(records.getOrDefault(QUOTA_SETTINGS, Json.of()));
+    for (Map.Entry<String, JsonObject> record : records.entrySet()) {
+      String name = record.getKey().replaceFirst("^password_policy/", "policies/password/");
+      if (name.startsWith("quotas/") && isFromPause) {
+        Difference refusal =
+            Difference.because(
+                "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
+        receiver.accept(new Item(name, _ -> LiveComparison.of(refusal)));
+      } else if (name.startsWith("quotas/rate-limit/")) {
+        receiver.accept(item(name, rateLimit(record.getValue())));
+      } else {
+        receiver.accept(item(name, new JsonItem(record.getValue(), Fields.ofApi())));
+      }
+    }
+  }
+
+  private Item item(String name, JsonItem wanted) {
+    LiveEngine live = source.live;
+    return new Item(
+        name,
+        target ->
+            wanted.compare(
+                live.read(target),
+                State.LOSES_VALUE,
+                body -> RateLimits.write(live.api(), live.path() + target, body)));
+  }
+
+  /** The API has one path instead of three, and seconds. */
+  private static JsonItem rateLimit(JsonObject stored) {
+    String namespace =
+        Json.text(stored, "namespace_path").filter(path -> !path.equals("root")).orElse("");
+    JsonObject limit = stored.deepCopy();
+    limit
+        .keySet()
+        .removeAll(List.of("id", "name", "type", "namespace_path", "mount_path", "path_suffix"));
+    limit.addProperty(
+        "path",
+        namespace
+            + Json.text(stored, "mount_path").orElse("")
+            + Json.text(stored, "path_suffix").orElse(""));
+    for (String field : List.of("interval", "block_interval")) {
+      limit.asMap().computeIfPresent(field, (_, time) -> Mount.seconds(time));
+    }
+    // Without a value, the server chooses its default.
+    for (String field : List.of("group_by", "secondary_rate")) {
+      if (!Fields.isSet(limit.get(field))) {
+        limit.remove(field);
+      }
+    }
+    return new JsonItem(
+        limit, Fields.ofApi().ignores("name type").withDefaults(Json.of("group_by", "ip")));
   }
 }

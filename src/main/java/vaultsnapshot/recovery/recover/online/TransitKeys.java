@@ -1,30 +1,33 @@
 package vaultsnapshot.recovery.recover.online;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.TransitBackups;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.recover.plan.TransitSettings;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
  * The keys of a transit engine, with all their versions. The API takes a missing key as it is
- * stored.
- *
- * @param engine the engine's path in the snapshot
+ * stored. Of a key that exists, it changes only the settings.
  */
-record TransitKeys(DataApi api, Products products, TransitBackups backups, String engine)
-    implements ApiItems {
+final class TransitKeys implements ApiItems {
+  private static final String SOFT_DELETED = "soft_deleted";
   private static final List<String> SETTINGS =
       List.of(
           "min_decryption_version",
@@ -32,26 +35,35 @@ record TransitKeys(DataApi api, Products products, TransitBackups backups, Strin
           "deletion_allowed",
           "exportable",
           "allow_plaintext_backup",
-          "auto_rotate_period");
+          "auto_rotate_period",
+          SOFT_DELETED);
 
-  @Override
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
-    backups.readFor(
-        products.toOpenBao(),
-        (name, backup) ->
-            receiver.accept(
-                new Item(
-                        engine + "keys/" + name,
-                        target -> compare(target, backup.read()),
-                        target -> write(target, backup.read()))
-                    .losing(() ->
-                        products.lostOptions(
-                            ProductOptions.TRANSIT, Json.objectOrEmpty(backup.read(), "policy")))));
+  private static final Difference MISSING =
+      Difference.MISSING.losing(List.of(TransitSettings.NEWER_VERSIONS));
+
+  private final OnlineEngine source;
+  private final LiveEngine engine;
+  private final Products products;
+
+  TransitKeys(OnlineEngine source) throws IOException, InterruptedException {
+    this.source = source;
+    this.engine = source.live;
+    this.products = source.products();
   }
 
   @Override
-  public Optional<Pattern> records() {
-    return Optional.of(Pattern.compile("(?s)(policy|archive)/.+"));
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    new TransitBackups(source.home(), source.engine.mount())
+        .readFor(
+            products.toOpenBao(),
+            (key, backup) -> {
+              if (source.wants("keys/" + key)) {
+                receiver.accept(
+                    new Item("keys/" + key, target -> compare(target, backup.read()), () -> MISSING)
+                        .losing(() ->
+                            products.lostOptions(ProductOptions.TRANSIT, policyOf(backup.read()))));
+              }
+            });
   }
 
   @Override
@@ -59,28 +71,54 @@ record TransitKeys(DataApi api, Products products, TransitBackups backups, Strin
     return "the wrapping key for imports";
   }
 
-  private Difference compare(String target, JsonObject backup)
+  private static JsonObject policyOf(JsonObject backup) {
+    return Json.objectOrEmpty(backup, "policy");
+  }
+
+  private LiveComparison compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
-    Optional<JsonObject> live = api.read(target);
-    if (live.isEmpty()) {
-      return Difference.MISSING;
+    Optional<JsonObject> found = engine.read(target);
+    if (found.isEmpty()) {
+      return new LiveComparison(MISSING, () -> restore(target, backup));
     }
-    return hasVersionsOf(target, live.get(), Json.objectOrEmpty(backup, "policy"))
-        ? Difference.ofSettings(EngineSettings.changes(settings(backup), live.get()))
-            .losing(
-                number(live.get(), "latest_version")
-                        > number(Json.objectOrEmpty(backup, "policy"), "latest_version")
-                    ? List.of(Difference.keptCredentials("latest_version"))
-                    : List.of())
-        : Difference.because(
-            "Vault has another key with this name, and never replaces keys. To recover the old one under another name, add --to with a new path. To replace the present one for good, add --old-credentials.");
+    JsonObject policy = policyOf(backup);
+    if (!hasVersionsOf(target, found.get(), policy)) {
+      return LiveComparison.of(
+          Difference.because(
+              "It was created again or trimmed, so Vault lacks its old versions, and never replaces keys. To recover the old one under another name, add --to with a new path. To replace the present one for good, add --old-credentials."));
+    }
+    JsonObject live = settings(found.get());
+    JsonObject wanted = settings(policy);
+    wanted.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
+    List<String> problems = new ArrayList<>();
+    for (String flag : TransitSettings.toSwitchOff(policy, live)) {
+      wanted.addProperty(flag, true);
+      problems.add(
+          "Vault's API can't turn %s off again. With --exact, a pause does it.".formatted(flag));
+    }
+    // Products names the fields that the other product lacks.
+    wanted.keySet().retainAll(live.keySet());
+    JsonItem item = new JsonItem(wanted, Fields.ofApi());
+    Difference difference = item.differenceTo(live, State.DIFFERENT).failing(problems);
+    if (number(found.get(), "latest_version") > number(policy, "latest_version")) {
+      difference = difference.losing(List.of(Difference.keptCredentials("latest_version")));
+    }
+    return new LiveComparison(difference, () -> configure(target, item.changesTo(live)));
+  }
+
+  private static JsonObject settings(JsonObject key) {
+    JsonObject settings = new JsonObject();
+    SETTINGS.stream().filter(key::has).forEach(name -> settings.add(name, key.get(name)));
+    return settings;
   }
 
   private boolean hasVersionsOf(String target, JsonObject live, JsonObject policy)
       throws IOException, InterruptedException {
-    return number(live, "latest_version") >= number(policy, "latest_version")
-        && number(live, "min_available_version") <= number(policy, "min_available_version")
-        && (live.has("keys") ? hasSameTimes(live, policy) : acceptsHmac(target, policy));
+    if (number(live, "latest_version") < number(policy, "latest_version")
+        || number(live, "min_available_version") > number(policy, "min_available_version")) {
+      return false;
+    }
+    return live.has("keys") ? hasSameTimes(live, policy) : acceptsHmac(target, policy);
   }
 
   /** Vault shows no versions of keys of the type hmac, so only their use identifies them. */
@@ -92,12 +130,12 @@ record TransitKeys(DataApi api, Products products, TransitBackups backups, Strin
     if (key.length == 0) {
       return false;
     }
-    byte[] input = "vault-snapshot".getBytes(StandardCharsets.UTF_8);
+    byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
     String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
     JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
-    JsonObject answer = api.write(target.replaceFirst("keys/([^/]+)$", "verify/$1"), body, body);
-    return Json.flag(answer, "valid").orElse(false);
+    return Json.flag(engine.api().write(pathFor("verify/", target), body, body), "valid")
+        .orElse(false);
   }
 
   private static boolean hasSameTimes(JsonObject live, JsonObject policy) {
@@ -109,22 +147,30 @@ record TransitKeys(DataApi api, Products products, TransitBackups backups, Strin
                 == number(Json.objectOrEmpty(versions, version.getKey()), "creation_time"));
   }
 
-  private static JsonObject settings(JsonObject backup) {
-    JsonObject settings = new JsonObject();
-    JsonObject policy = Json.objectOrEmpty(backup, "policy");
-    SETTINGS.stream().filter(policy::has).forEach(name -> settings.add(name, policy.get(name)));
-    settings.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
-    return settings;
+  private void restore(String target, JsonObject backup) throws IOException, InterruptedException {
+    byte[] json = backup.toString().getBytes(UTF_8);
+    JsonObject body = Json.of("backup", Base64.getEncoder().encodeToString(json));
+    engine.api().write(pathFor("restore/", target), body, body);
   }
 
-  private void write(String target, JsonObject backup) throws IOException, InterruptedException {
-    if (api.read(target).isPresent()) {
-      api.write(target + "/config", settings(backup));
-      return;
+  /** OpenBao has two paths of their own for deleting a key softly. */
+  private void configure(String target, JsonObject changes)
+      throws IOException, InterruptedException {
+    Optional<Boolean> softDeleted = Json.flag(changes, SOFT_DELETED);
+    changes.remove(SOFT_DELETED);
+    if (softDeleted.equals(Optional.of(false))) {
+      engine.write(target + "/soft-delete-restore", Json.of());
     }
-    byte[] json = backup.toString().getBytes(StandardCharsets.UTF_8);
-    JsonObject body = Json.of("backup", Base64.getEncoder().encodeToString(json));
-    api.write(target.replaceFirst("keys/([^/]+)$", "restore/$1"), body, body);
+    if (!changes.isEmpty()) {
+      engine.write(target + "/config", changes);
+    }
+    if (softDeleted.equals(Optional.of(true))) {
+      engine.api().delete(engine.path() + target + "/soft-delete");
+    }
+  }
+
+  private String pathFor(String operation, String key) {
+    return engine.path() + key.replaceFirst("^keys/", operation);
   }
 
   private static long number(JsonObject key, String name) {

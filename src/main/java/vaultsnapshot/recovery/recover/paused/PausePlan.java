@@ -9,11 +9,12 @@ import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.Incoming;
 import vaultsnapshot.recovery.restore.TargetCheck;
+import vaultsnapshot.recovery.restore.TargetWarning;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
-import vaultsnapshot.recovery.snapshot.edit.LostMount;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 
@@ -28,41 +29,43 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
  */
 public record PausePlan(
     PresentCluster cluster,
-    List<LostMount> mounts,
+    List<Engine> mounts,
     List<MergedItem> items,
     SnapshotMerge merge,
     boolean seesRequests,
     List<String> auditDevices,
     List<Standbys.Problem> silentStandbys,
-    List<SealableNamespace> sealable) {
+    List<SealableNamespace> sealable,
+    List<TargetWarning> warnings) {
   /** Checks that the data fits into the cluster. */
-  public static PausePlan of(
-      PresentCluster cluster, OpenSnapshot older, List<LostMount> mounts, List<MergedItem> items)
+  public static PausePlan of(PresentCluster cluster, OpenSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
+    List<Engine> mounts = content.engines();
     SnapshotMerge merge =
         new SnapshotMerge(
             cluster.snapshot(),
             older,
-            mounts,
-            items.stream().flatMap(item -> item.records().stream()).toList());
-    List<Mount> added = mounts.stream().map(LostMount::mount).toList();
-    TargetCheck.runAll(
-        cluster.session(),
-        cluster.target(),
-        new Incoming.MadeForTarget(
-            ServerVersion.of(older),
-            MountTableSize.with(cluster.snapshot(), added),
-            cluster.snapshot()));
-    RestoredMount.requirePlugins(cluster.target().plugins(), added);
+            new SnapshotMerge.Changes(
+                mounts, content.movedAside(), content.records(), content.identities()));
+    List<Mount> added = mounts.stream().map(Engine::mount).toList();
+    List<TargetWarning> warnings =
+        TargetCheck.runAll(
+            cluster.session(),
+            cluster.target(),
+            new Incoming.MadeForTarget(
+                ServerVersion.of(older),
+                MountTableSize.with(cluster.snapshot(), added),
+                cluster.snapshot()));
     return new PausePlan(
         cluster,
         mounts,
-        items,
+        content.items(),
         merge,
         new RunningRequests(cluster.session(), Polling.REAL_TIME).areVisible(),
         AuditDevices.describe(cluster.snapshot()),
         new Standbys(cluster.session(), cluster.target(), Polling.REAL_TIME).findSilent(),
-        SealableNamespace.findAll(cluster.session(), cluster.target()));
+        SealableNamespace.findAll(cluster.session(), cluster.target()),
+        warnings);
   }
 
   public TargetCluster target() {

@@ -1,13 +1,12 @@
 package vaultsnapshot.recovery.recover.paused;
 
 import java.io.IOException;
-import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
@@ -21,7 +20,7 @@ public record PresentCluster(
     TargetCluster target,
     RateLimits limits,
     String tokenName,
-    OpenSnapshot snapshot) {
+    Engines engines) {
   /**
    * Also checks that the token can begin and end a pause.
    *
@@ -33,16 +32,11 @@ public record PresentCluster(
     // They come before the snapshot, so that each later change is noticed.
     RateLimits limits = RateLimits.read(session.data(""));
     String tokenName = ClientPause.checkToken(session, limits);
-    return new PresentCluster(session, target, limits, tokenName, fresh.run());
+    return new PresentCluster(session, target, limits, tokenName, new Engines(fresh.run()));
   }
 
-  /** Returns the mount with this UUID, unless it was disabled, or its namespace deleted. */
-  public Optional<Mount> find(String namespace, String uuid) throws IOException {
-    return snapshot.readableNamespaces().contains(namespace)
-        ? snapshot.namespace(namespace).mounts().stream()
-            .filter(mount -> mount.uuid().equals(uuid) && !mount.isHalfRemoved())
-            .findFirst()
-        : Optional.empty();
+  public OpenSnapshot snapshot() {
+    return engines.snapshot();
   }
 
   /** Leaves out the cluster's data. */

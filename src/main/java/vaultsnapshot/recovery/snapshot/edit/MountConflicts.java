@@ -3,93 +3,105 @@ package vaultsnapshot.recovery.snapshot.edit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Json;
+import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
- * Checks that a cluster has room for engines and login methods of an older snapshot. With two
+ * What a cluster has in the place of an engine or login method from an older snapshot. With two
  * mounts on one path, it would seal itself, and never become active again.
+ *
+ * @param remains the half removed or empty mount that the older one replaces
+ * @param obstacles all that is in its way, and what to do about it
  */
-final class MountConflicts {
-  private MountConflicts() {}
-
+public record MountConflicts(List<Engine> remains, List<String> obstacles) {
   /**
-   * Returns the half removed and empty mounts that {@code added} will replace.
+   * Finds what is in the way of an engine.
    *
-   * @throws ExplainedException if anything else is in their way
+   * @param movedAside the UUIDs of the present engines that get other paths
    */
-  static List<Mount> findRemains(OpenSnapshot present, String namespace, List<Mount> added)
+  public static MountConflicts find(Engines present, Engine added, Set<String> movedAside)
       throws IOException {
-    Namespace live = present.namespace(namespace);
-    List<Mount> remains = new ArrayList<>();
-    for (Mount mount : added) {
-      for (Mount other : live.mounts()) {
-        if (other.path().equals(mount.path())) {
-          requireUnused(live, other);
+    List<Engine> remains = new ArrayList<>();
+    List<String> obstacles = new ArrayList<>();
+    String path = added.fullPath();
+    for (Engine other : present.all()) {
+      if (movedAside.contains(other.uuid())) {
+        continue;
+      }
+      if (other.fullPath().equals(path)) {
+        if (other.mount().isHalfRemoved() || present.home(other).isEmpty(other.mount())) {
           remains.add(other);
+        } else {
+          obstacles.add(inUse(other, present.countLeases(other)));
         }
+      } else if (other.uuid().equals(added.uuid()) || other.accessor().equals(added.accessor())) {
+        obstacles.add(
+            Printable.line(
+                "Vault still has %s. It was moved to %s."
+                    .formatted(added.mount().path(), other.fullPath())));
+      } else if (overlap(other.fullPath(), path)) {
+        obstacles.add(beside(other.fullPath(), path));
       }
     }
-    // An engine can also have moved to another namespace.
-    for (String name : present.readableNamespaces()) {
-      for (Mount other : present.namespace(name).mounts()) {
-        if (!remains.contains(other)) {
-          requireNotMoved(prefix(name), other, added);
-          requireApart(prefix(name) + other.path(), prefix(namespace), added);
-        }
+    for (String namespace : present.snapshot().namespaces()) {
+      if (!added.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
+        obstacles.add(beside(namespace, path));
       }
     }
-    for (String other : present.namespaces()) {
-      if (!prefix(namespace).startsWith(other)) {
-        requireApart(other, prefix(namespace), added);
-      }
-    }
-    return remains;
+    return new MountConflicts(remains, obstacles);
   }
 
-  private static String prefix(String namespace) {
-    return namespace.isEmpty() ? "" : namespace + "/";
+  /** A namespace that was deleted and created again has another folder. */
+  public static boolean hasNamespaceOf(Engine engine, Engines older, Engines present) {
+    return present
+        .namespace(engine.namespace())
+        .map(Namespace::folder)
+        .equals(Optional.of(older.home(engine).folder()));
+  }
+
+  private static boolean overlap(String one, String other) {
+    return one.startsWith(other) || other.startsWith(one);
   }
 
   /** An engine that is in use has newer data, and newer passwords for other systems. */
-  private static void requireUnused(Namespace live, Mount mount) throws IOException {
-    if (!mount.isHalfRemoved() && !live.isEmpty(mount)) {
-      throw new ExplainedException(
-          "Vault has %s, with data, so nothing was changed. If you have just recovered it, leave it out. If you need neither this data nor its leases and tokens, first run: vault %s disable %s"
-              .formatted(
-                  Printable.line(mount.path()),
-                  mount.isLogin() ? "auth" : "secrets",
-                  Printable.shellWord(mount.path().replaceFirst("^auth/", ""))));
-    }
+  private static String inUse(Engine engine, long leases) {
+    Mount mount = engine.mount();
+    String command = mount.isLogin() ? "vault auth" : "vault secrets";
+    String namespace =
+        engine.namespace().isEmpty()
+            ? ""
+            : " -namespace=" + Printable.shellWord(engine.namespace());
+    return """
+    Vault has %s, with data. If you have just recovered it, leave it out. Otherwise move it, which keeps its data, or disable it, which deletes its data. Both revoke its %s (%d):
+      %s move%s %s %s
+      %s disable%s %s\
+    """
+        .formatted(
+            Printable.line(mount.path()),
+            mount.isLogin() ? "tokens" : "leases",
+            leases,
+            command,
+            namespace,
+            Printable.shellWord(mount.path()),
+            Printable.shellWord(mount.path().replaceFirst("/$", "-replaced/")),
+            command,
+            namespace,
+            Printable.shellWord(mount.path().replaceFirst("^auth/", "")));
   }
 
-  private static void requireNotMoved(String prefix, Mount other, List<Mount> added)
-      throws ExplainedException {
-    for (Mount mount : added) {
-      if (other.uuid().equals(mount.uuid())
-          || Json.text(other.description(), "accessor")
-              .equals(Json.text(mount.description(), "accessor"))) {
-        throw new ExplainedException(
-            Printable.line(
-                "Vault still has %s. It was moved to %s."
-                    .formatted(mount.path(), prefix + other.path())));
-      }
-    }
+  private static String beside(String other, String path) {
+    return "Vault now has %s, and %s can't exist beside it. Move the new one first, for example with 'vault secrets move'."
+        .formatted(Printable.line(other), Printable.line(path));
   }
 
-  private static void requireApart(String other, String prefix, List<Mount> added)
-      throws ExplainedException {
-    for (Mount mount : added) {
-      String path = prefix + mount.path();
-      if (other.startsWith(path) || path.startsWith(other)) {
-        throw new ExplainedException(
-            "Vault now has %s, and %s can't exist beside it. Move the new one first, for example with 'vault secrets move'."
-                .formatted(Printable.line(other), Printable.line(path)));
-      }
-    }
+  /** Leaves out the settings of the engines. */
+  @Override
+  public String toString() {
+    return obstacles.toString();
   }
 }

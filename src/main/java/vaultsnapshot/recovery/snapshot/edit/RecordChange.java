@@ -14,11 +14,7 @@ public record RecordChange(
     String item, String engineId, String key, Optional<byte[]> before, Optional<byte[]> after) {
   /** Returns whether replacing this content loses nothing that the plan didn't know. */
   boolean appliesTo(Optional<byte[]> content) {
-    return isSame(content, before) || isAppliedIn(content);
-  }
-
-  boolean isAppliedIn(Optional<byte[]> content) {
-    return isSame(content, after);
+    return isSame(content, before) || isSame(content, after);
   }
 
   private static boolean isSame(Optional<byte[]> one, Optional<byte[]> other) {

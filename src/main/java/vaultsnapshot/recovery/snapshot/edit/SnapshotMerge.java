@@ -1,30 +1,34 @@
 package vaultsnapshot.recovery.snapshot.edit;
 
+import com.google.gson.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
@@ -42,8 +46,7 @@ public final class SnapshotMerge {
 
   private final OpenSnapshot older;
 
-  /** The lost mounts by the paths of their namespaces. */
-  private final Map<String, List<Mount>> mounts = new TreeMap<>();
+  private final Changes changes;
 
   /** The folders of the lost mounts' entries. */
   private final List<String> folders = new ArrayList<>();
@@ -52,43 +55,61 @@ public final class SnapshotMerge {
   private final Map<String, RecordChange> records = new HashMap<>();
 
   /** The empty and half removed mounts that the lost ones replace. */
-  private final List<LostMount> replaced = new ArrayList<>();
+  private final List<Engine> replaced = new ArrayList<>();
 
-  private final Map<String, String> enginePaths;
+  private final Engines planned;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
   private final String hashOfMounts;
 
+  /**
+   * What the merged snapshot gets.
+   *
+   * @param engines those of the older snapshot that come back as a whole
+   * @param movedAside the new paths of the present engines that give way to these, by their UUIDs
+   * @param records if two have the same key, the later one counts
+   */
+  public record Changes(
+      List<Engine> engines,
+      Map<String, String> movedAside,
+      List<RecordChange> records,
+      List<IdentityChange> identities) {
+    /** Leaves out the cluster's data. */
+    @Override
+    public String toString() {
+      return "changes of a snapshot";
+    }
+  }
+
   /** Checks that the mounts fit into the cluster. */
-  public SnapshotMerge(
-      OpenSnapshot beforePause,
-      OpenSnapshot older,
-      List<LostMount> lost,
-      List<RecordChange> changes)
+  public SnapshotMerge(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
       throws IOException {
     this.older = older;
-    for (LostMount each : lost) {
-      mounts.computeIfAbsent(each.namespace(), _ -> new ArrayList<>()).add(each.mount());
-      folders.add(older.namespace(each.namespace()).folderOf(each.mount()));
-    }
-    changes.forEach(change -> records.put(change.key(), change));
+    this.changes = changes;
+    Engines oldEngines = new Engines(older);
+    changes.engines().forEach(engine -> folders.add(oldEngines.folderOf(engine)));
+    changes.records().forEach(change -> records.put(change.key(), change));
     requireSameCluster(beforePause, older, inFolders(folders));
-    for (Map.Entry<String, List<Mount>> namespace : mounts.entrySet()) {
-      if (!older
-          .namespace(namespace.getKey())
-          .folder()
-          .equals(beforePause.namespace(namespace.getKey()).folder())) {
+    planned = new Engines(beforePause);
+    for (Engine engine : changes.engines()) {
+      if (!MountConflicts.hasNamespaceOf(engine, oldEngines, planned)) {
         throw new ExplainedException(
-            "The namespace '%s' was deleted and created again since the snapshot, so its engines can't come back."
-                .formatted(namespace.getKey()));
+            "The namespace '%s' was deleted since the snapshot, so its engines can't come back."
+                .formatted(engine.namespace()));
       }
-      MountConflicts.findRemains(beforePause, namespace.getKey(), namespace.getValue())
-          .forEach(mount -> replaced.add(new LostMount(namespace.getKey(), mount)));
+      replaced.addAll(findRemains(planned, engine));
     }
-    enginePaths = enginePaths(beforePause);
     copy(beforePause, QUOTAS, quotas);
     copy(beforePause, LIMITS, limits);
     hashOfMounts = hash(older.archive(), inFolders(folders));
+  }
+
+  private List<Engine> findRemains(Engines present, Engine added) throws IOException {
+    MountConflicts conflicts = MountConflicts.find(present, added, changes.movedAside().keySet());
+    if (!conflicts.obstacles().isEmpty()) {
+      throw new ExplainedException(String.join("\n", conflicts.obstacles()));
+    }
+    return conflicts.remains();
   }
 
   /** The entries are copied as they are stored, so the cluster must have their keys and format. */
@@ -112,32 +133,34 @@ public final class SnapshotMerge {
     }
   }
 
-  /** Returns the empty and half removed mounts that the lost ones replace. */
-  public List<LostMount> replaced() {
-    return List.copyOf(replaced);
+  /** Returns the present engines that give way, with their new paths. */
+  public List<Engine> movedAside() {
+    return planned.all().stream()
+        .filter(engine -> changes.movedAside().containsKey(engine.uuid()))
+        .map(engine -> new Engine(engine.namespace(), withNewPath(engine.mount())))
+        .toList();
   }
 
-  /** Returns the paths of the mounts in use, by their UUIDs. */
-  private static Map<String, String> enginePaths(OpenSnapshot snapshot) throws IOException {
-    Map<String, String> paths = new HashMap<>();
-    for (String namespace : snapshot.readableNamespaces()) {
-      snapshot.namespace(namespace).mounts().stream()
-          .filter(mount -> !mount.isHalfRemoved())
-          .forEach(mount -> paths.put(mount.uuid(), new LostMount(namespace, mount).fullPath()));
+  private Mount withNewPath(Mount mount) {
+    String path = changes.movedAside().get(mount.uuid());
+    if (path == null) {
+      return mount;
     }
-    return paths;
+    JsonObject description = mount.description().deepCopy();
+    description.addProperty("path", path);
+    return new Mount(mount.table(), description);
   }
 
-  private static ExplainedException changedSincePlan(String path) {
+  static ExplainedException changedSincePlan(String path) {
     return new ExplainedException(
         "%s has changed since you started. Run the command again.".formatted(Printable.line(path)));
   }
 
   /** Writes the present data without the pause. */
   public void writeBackup(OpenSnapshot paused, OutputStream out) throws IOException {
-    ChangedEntries changes = new ChangedEntries(paused);
-    changes.replace(QUOTAS, quotas::writeTo);
-    new RewrittenArchive(paused, paused, changes).writeTo(out);
+    ChangedEntries entries = new ChangedEntries(paused);
+    entries.replace(QUOTAS, quotas::writeTo);
+    new RewrittenArchive(paused, paused, entries).writeTo(out);
   }
 
   /**
@@ -147,50 +170,70 @@ public final class SnapshotMerge {
    */
   public void writeMerged(OpenSnapshot paused, OutputStream out, SealedSnapshot.Archive written)
       throws IOException {
-    // A password that was rotated since the plan must not be replaced by the one before.
-    Optional<RecordChange> changed = findOther(paused, RecordChange::appliesTo);
-    Map<String, String> engines = enginePaths(paused);
-    changed =
-        changed.or(() ->
-            records.values().stream()
-                .filter(record ->
-                    !engines.containsKey(record.engineId())
-                        || !Objects.equals(
-                            engines.get(record.engineId()), enginePaths.get(record.engineId())))
-                .findFirst());
-    if (changed.isPresent()) {
-      throw changedSincePlan(changed.get().item());
-    }
-    ChangedEntries changes = new ChangedEntries(paused);
+    Engines present = new Engines(paused);
+    requireAsPlanned(present);
+    Map<String, Optional<byte[]>> contents = new HashMap<>();
+    records.forEach((key, record) -> contents.put(key, record.after()));
+    IdentityMerge.buckets(paused, changes.identities())
+        .forEach((key, bucket) -> contents.put(key, Optional.of(bucket)));
+
+    ChangedEntries entries = new ChangedEntries(paused);
     Map<String, List<Mount>> expected = new HashMap<>();
     List<String> removed = new ArrayList<>();
-    for (Map.Entry<String, List<Mount>> lost : mounts.entrySet()) {
-      Namespace namespace = paused.namespace(lost.getKey());
-      List<Mount> remains = MountConflicts.findRemains(paused, lost.getKey(), lost.getValue());
-      for (Mount mount : remains) {
-        LostMount present = new LostMount(lost.getKey(), mount);
-        if (!replaced.contains(present)) {
-          throw changedSincePlan(present.fullPath());
-        }
+    for (Engine engine : changes.engines()) {
+      Namespace namespace = paused.namespace(engine.namespace());
+      if (!expected.containsKey(namespace.folder())) {
+        List<Mount> all = new MountTables(paused, namespace.folder()).mounts();
+        all.replaceAll(this::withNewPath);
+        expected.put(namespace.folder(), all);
       }
-      MountTables tables = new MountTables(paused, namespace.folder());
-      List<Mount> all = tables.mounts();
-      all.removeAll(remains);
-      all.addAll(lost.getValue());
-      new MountTableWriter(tables, changes).write(all, tables.haveVaultsForm());
-      expected.put(namespace.folder(), all);
-      remains.forEach(old -> removed.add(namespace.folderOf(old)));
+      List<Mount> mounts = Objects.requireNonNull(expected.get(namespace.folder()));
+      for (Engine remain : findRemains(present, engine)) {
+        if (!replaced.contains(remain)) {
+          throw changedSincePlan(remain.fullPath());
+        }
+        mounts.remove(remain.mount());
+        removed.add(present.folderOf(remain));
+      }
+      mounts.add(engine.mount());
     }
-    removed.forEach(changes::remove);
-    folders.forEach(folder -> changes.replace(folder, to -> copy(older, folder, to)));
+    for (Map.Entry<String, List<Mount>> namespace : expected.entrySet()) {
+      MountTables tables = new MountTables(paused, namespace.getKey());
+      new MountTableWriter(tables, entries).write(namespace.getValue(), tables.haveVaultsForm());
+    }
+    removed.forEach(entries::remove);
+    folders.forEach(folder -> entries.replace(folder, to -> copy(older, folder, to)));
+    contents.forEach((key, content) ->
+        entries.replace(key, content.map(bytes -> paused.keyring().encrypt(key, bytes))));
+    entries.replace(LIMITS, limits::writeTo);
+    new RewrittenArchive(paused, paused, entries).writeTo(out);
+    check(paused, removed, expected, contents, written);
+  }
+
+  /** A password that was rotated since the plan must not be replaced by the one before. */
+  private void requireAsPlanned(Engines present) throws IOException {
+    Map<String, byte[]> found = present.snapshot().getAll(records.keySet());
     for (RecordChange record : records.values()) {
-      changes.replace(
-          record.key(),
-          record.after().map(content -> paused.keyring().encrypt(record.key(), content)));
+      if (!record.appliesTo(Optional.ofNullable(found.get(record.key())))
+          || !isAtPlannedPath(present, record.engineId())) {
+        throw changedSincePlan(record.item());
+      }
     }
-    changes.replace(LIMITS, limits::writeTo);
-    new RewrittenArchive(paused, paused, changes).writeTo(out);
-    check(paused, removed, expected, written);
+    // Only the table changes, so leases would go to the engine that gets the old path.
+    for (Engine moved : movedAside()) {
+      Engine before = planned.byUuid(moved.uuid()).orElseThrow();
+      if (!isAtPlannedPath(present, moved.uuid())
+          || present.countLeases(before) > 0
+          || !MountConflicts.find(present, moved, Set.of(moved.uuid()))
+              .equals(new MountConflicts(List.of(), List.of()))) {
+        throw changedSincePlan(before.fullPath());
+      }
+    }
+  }
+
+  private boolean isAtPlannedPath(Engines present, String uuid) {
+    Optional<String> path = present.byUuid(uuid).map(Engine::fullPath);
+    return path.isPresent() && path.equals(planned.byUuid(uuid).map(Engine::fullPath));
   }
 
   /**
@@ -198,11 +241,13 @@ public final class SnapshotMerge {
    *
    * @param removed the folders of the empty and half removed mounts that are replaced
    * @param expected all mounts of the changed namespaces, by the folders of these
+   * @param contents what the changed records must contain, by their keys
    */
   private void check(
       OpenSnapshot paused,
       List<String> removed,
       Map<String, List<Mount>> expected,
+      Map<String, Optional<byte[]>> contents,
       SealedSnapshot.Archive written)
       throws IOException {
     Predicate<String> inTables =
@@ -213,14 +258,14 @@ public final class SnapshotMerge {
         inFolders(folders)
             .or(key -> key.startsWith(LIMITS))
             .or(inTables)
-            .or(records::containsKey)
+            .or(contents::containsKey)
             .negate();
     try (OpenSnapshot merged = new SealedSnapshot(written).unsealWith(paused)) {
       boolean correct =
           hash(written, inFolders(folders)).equals(hashOfMounts)
               && hash(written, others)
                   .equals(hash(paused.archive(), others.and(inFolders(removed).negate())))
-              && findOther(merged, RecordChange::isAppliedIn).isEmpty();
+              && hasContents(merged, contents);
       for (Map.Entry<String, List<Mount>> namespace : expected.entrySet()) {
         List<Mount> found = new MountTables(merged, namespace.getKey()).mounts();
         correct &=
@@ -233,21 +278,12 @@ public final class SnapshotMerge {
     }
   }
 
-  /** Returns a record that hasn't the expected content in this snapshot. */
-  private Optional<RecordChange> findOther(
-      OpenSnapshot snapshot, BiPredicate<RecordChange, Optional<byte[]>> expected)
+  private static boolean hasContents(OpenSnapshot snapshot, Map<String, Optional<byte[]>> contents)
       throws IOException {
-    Map<String, byte[]> found = new HashMap<>();
-    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (!records.isEmpty() && reader.next("")) {
-        if (records.containsKey(reader.key())) {
-          found.put(reader.key(), snapshot.keyring().decrypt(reader.key(), reader.value()));
-        }
-      }
-    }
-    return records.values().stream()
-        .filter(record -> !expected.test(record, Optional.ofNullable(found.get(record.key()))))
-        .findFirst();
+    Map<String, byte[]> found = snapshot.getAll(contents.keySet());
+    return contents.entrySet().stream()
+        .allMatch(
+            record -> Arrays.equals(record.getValue().orElse(null), found.get(record.getKey())));
   }
 
   private static void copy(OpenSnapshot from, String folder, OutputStream to) throws IOException {

@@ -1,46 +1,35 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import com.google.gson.JsonObject;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorInputStream;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
-import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
  * An entity, a group, or an alias that is stored apart from its entity. The numbers of the fields
- * are those of Vault's {@code helper/identity/types.proto}. Times and an alias's metadata are left
- * out, because logins change them.
- *
- * @param members the IDs of a group's entities. Logins set those of external groups, so they have
- *     none
- * @param parents the IDs of the groups that contain a group
- * @param mfaSecrets in hexadecimal, by their methods
+ * are those of Vault's {@code helper/identity/types.proto}. A changed copy keeps all other fields
+ * as they are stored.
  */
-public record Identity(
-    Kind kind,
-    String id,
-    String name,
-    List<String> policies,
-    boolean disabled,
-    Map<String, String> metadata,
-    List<Alias> aliases,
-    List<String> members,
-    List<String> parents,
-    Map<String, String> mfaSecrets) {
+public final class Identity {
+  /** The name of a change in which aliases were deleted and created again. */
+  public static final String ALIAS_IDS = "alias_ids";
+
   private static final Pattern GENERATED_NAME = Pattern.compile("entity_[0-9a-f]{8}([.-].*)?");
+
+  private final Kind kind;
+  private final ProtobufMessage stored;
 
   public enum Kind {
     ENTITY,
@@ -50,71 +39,121 @@ public record Identity(
     LOCAL_ALIAS
   }
 
-  /**
-   * A name at a login method. Show it only through {@link RecordNames#describeAlias}: it can be a
-   * role ID.
-   *
-   * @param owner the ID of its entity or group
-   */
-  public record Alias(
-      String id, String owner, String accessor, String name, Map<String, String> customMetadata) {
-    private Alias(ProtobufMessage alias) {
-      this(alias.text(1), alias.text(2), alias.text(4), alias.text(7), map(alias.messages(12)));
-    }
-
-    /** Returns what identifies it also after it was created again. */
-    public String login() {
-      return accessor + "/" + name;
-    }
-
-    @Override
-    public String toString() {
-      return accessor;
-    }
+  private Identity(Kind kind, ProtobufMessage stored) {
+    this.kind = kind;
+    this.stored = stored;
   }
 
-  /** Reads a record, which many of them share. */
-  static List<Identity> read(byte[] content) throws IOException {
-    List<Identity> all = new ArrayList<>();
-    for (ProtobufMessage item : ProtobufMessage.parse(decompress(content)).messages(2)) {
-      ProtobufMessage wrapper = item.message(2);
-      if (wrapper.text(1).endsWith(".Group")) {
-        all.add(group(wrapper.message(2)));
-      } else if (wrapper.text(1).endsWith(".LocalAliases")) {
-        wrapper.message(2).messages(1).forEach(alias -> all.add(localAlias(new Alias(alias))));
-      } else if (wrapper.text(1).endsWith(".Entity")) {
-        all.add(entity(wrapper.message(2)));
-      } else {
-        throw new IOException("Unknown type of identity");
-      }
-    }
-    return all;
+  static Identity entity(ProtobufMessage stored) {
+    return new Identity(Kind.ENTITY, stored);
   }
 
-  /** Reads all identities of a namespace by their IDs. */
-  public static Map<String, Identity> readAll(OpenSnapshot snapshot, String identityFolder)
-      throws IOException {
-    Map<String, Identity> all = new LinkedHashMap<>();
-    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.next(identityFolder + "packer/")) {
-        byte[] content = snapshot.keyring().decrypt(reader.key(), reader.value());
-        try {
-          read(content).forEach(identity -> all.put(identity.id(), identity));
-        } catch (IOException | RuntimeException otherForm) {
-          throw StoredJson.unknownForm(reader.key());
-        }
-      }
+  static Identity group(ProtobufMessage stored) {
+    boolean isExternal = stored.text(12).equals("external");
+    return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, stored);
+  }
+
+  static Identity localAlias(ProtobufMessage stored) {
+    return new Identity(Kind.LOCAL_ALIAS, stored);
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  public boolean isEntity() {
+    return kind == Kind.ENTITY;
+  }
+
+  private boolean isGroup() {
+    return kind == Kind.INTERNAL_GROUP || kind == Kind.EXTERNAL_GROUP;
+  }
+
+  public String id() {
+    return stored.text(isEntity() ? 2 : 1);
+  }
+
+  public String name() {
+    return kind == Kind.LOCAL_ALIAS ? "" : stored.text(isEntity() ? 3 : 2);
+  }
+
+  public List<String> policies() {
+    return kind == Kind.LOCAL_ALIAS ? List.of() : stored.texts(isEntity() ? 8 : 3);
+  }
+
+  public boolean isDisabled() {
+    return isEntity() && stored.number(11) != 0;
+  }
+
+  public JsonObject metadata() {
+    return map(kind == Kind.LOCAL_ALIAS ? List.of() : stored.messages(isEntity() ? 4 : 6));
+  }
+
+  public List<Alias> aliases() {
+    if (kind == Kind.LOCAL_ALIAS) {
+      return List.of(new Alias(stored));
     }
-    return all;
+    return stored.messages(isEntity() ? 1 : 11).stream().map(Alias::new).toList();
+  }
+
+  /** Returns the IDs of an internal group's entities. Logins set those of external groups. */
+  public List<String> members() {
+    return kind == Kind.INTERNAL_GROUP ? storedMembers() : List.of();
+  }
+
+  List<String> storedMembers() {
+    return isGroup() ? stored.texts(5) : List.of();
+  }
+
+  /** Returns the IDs of the groups that contain a group. */
+  public List<String> parents() {
+    return isGroup() ? stored.texts(4) : List.of();
+  }
+
+  /** Returns the IDs of the MFA methods for which an entity has a secret. */
+  public Set<String> mfaMethods() {
+    return mfaSecrets().keySet();
+  }
+
+  private Map<String, ProtobufMessage> mfaSecrets() {
+    Map<String, ProtobufMessage> secrets = new TreeMap<>();
+    if (isEntity()) {
+      stored.messages(10).forEach(pair -> secrets.put(pair.text(1), pair));
+    }
+    return secrets;
   }
 
   /** Returns its path below {@code identity/}. */
   public String path() {
     return switch (kind) {
-      case ENTITY -> "entity/name/" + name;
-      case INTERNAL_GROUP, EXTERNAL_GROUP -> "group/name/" + name;
-      case LOCAL_ALIAS -> "entity-alias/id/" + id;
+      case ENTITY -> "entity/name/" + name();
+      case INTERNAL_GROUP, EXTERNAL_GROUP -> "group/name/" + name();
+      case LOCAL_ALIAS -> aliases().getFirst().path();
     };
+  }
+
+  /** Returns its path below {@code identity/} by its ID. */
+  public String idPath() {
+    return (isEntity() ? "entity/id/" : "group/id/") + id();
+  }
+
+  /** Returns its name as the server tells names apart. */
+  String nameKey() {
+    return path().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns its aliases as the server tells aliases apart. */
+  List<String> loginKeys() {
+    return aliases().stream().map(this::loginKey).toList();
+  }
+
+  /** Returns all that its aliases may not share with others: their logins and their IDs. */
+  public List<String> aliasKeys() {
+    return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
+  }
+
+  private String loginKey(Alias alias) {
+    return (isEntity() ? "entity " : "group ") + alias.login().toLowerCase(Locale.ROOT);
   }
 
   /** Returns whether a login gives an entity such a name. */
@@ -122,115 +161,146 @@ public record Identity(
     return GENERATED_NAME.matcher(name).matches();
   }
 
-  /** Returns it as {@code diff} compares it. */
+  /** Returns whether it is an entity that a login has created, and that nobody has set up. */
+  public boolean isFromLogin() {
+    return isEntity() && isGenerated(name()) && policies().isEmpty() && metadata().isEmpty();
+  }
+
+  private Identity with(ProtobufMessage changed) {
+    return new Identity(kind, changed);
+  }
+
+  private Identity withAliases(Stream<Alias> aliases) {
+    return with(stored.withMessages(isEntity() ? 1 : 11, aliases.map(Alias::stored).toList()));
+  }
+
+  /** Returns it with this alias. An entity can have only one at each login method. */
+  public Identity withAlias(Alias alias) {
+    Stream<Alias> others =
+        aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
+    return withAliases(Stream.concat(others, Stream.of(alias)));
+  }
+
+  /** Returns it without the aliases of another one, and without the note that both were merged. */
+  public Identity withoutAliasesOf(Identity owner) {
+    Set<String> ids = owner.aliases().stream().map(Alias::id).collect(Collectors.toSet());
+    Identity rest =
+        withAliases(
+            aliases().stream()
+                .filter(alias -> !ids.contains(alias.id()))
+                .filter(alias -> !owner.loginKeys().contains(loginKey(alias))));
+    if (!isEntity()) {
+      return rest;
+    }
+    List<String> merged = stored.texts(7).stream().filter(id -> !id.equals(owner.id())).toList();
+    return with(rest.stored.withTexts(7, merged));
+  }
+
+  public Identity withMembers(Collection<String> ids) {
+    return isGroup() ? with(stored.withTexts(5, ids)) : this;
+  }
+
+  public Identity withParents(Collection<String> ids) {
+    return isGroup() ? with(stored.withTexts(4, ids)) : this;
+  }
+
+  /** Returns it with the secret that another entity has, for each of these MFA methods. */
+  public Identity withMfaSecrets(Map<String, Identity> sources) {
+    List<ProtobufMessage> secrets = new ArrayList<>();
+    sources.forEach(
+        (method, entity) -> secrets.add(Objects.requireNonNull(entity.mfaSecrets().get(method))));
+    return isEntity() ? with(stored.withMessages(10, secrets)) : this;
+  }
+
+  /** Returns what a kind of bucket stores of it. */
+  public Optional<ProtobufMessage> storedIn(IdentityBucket.Kind bucket) {
+    if (isGroup()) {
+      return bucket == IdentityBucket.Kind.GROUPS ? Optional.of(stored) : Optional.empty();
+    }
+    List<ProtobufMessage> local =
+        aliases().stream().filter(Alias::isLocal).map(Alias::stored).toList();
+    return switch (bucket) {
+      case ENTITIES ->
+          Optional.of(withAliases(aliases().stream().filter(alias -> !alias.isLocal())).stored);
+      case LOCAL_ALIASES ->
+          local.isEmpty()
+              ? Optional.empty()
+              : Optional.of(ProtobufMessage.empty().withMessages(1, local));
+      case GROUPS -> Optional.empty();
+    };
+  }
+
+  /** Returns what is compared. Times and an alias's metadata are left out: logins change them. */
+  public JsonObject fields() {
+    JsonObject customMetadata = new JsonObject();
+    aliases().stream()
+        .filter(alias -> !alias.customMetadata().isEmpty())
+        .forEach(alias -> customMetadata.add(alias.accessor(), alias.customMetadata()));
+    JsonObject secrets = new JsonObject();
+    mfaSecrets().forEach((method, pair) -> secrets.addProperty(method, Sha256.hex(pair.bytes(2))));
+    return Json.of(
+        "name",
+        name(),
+        "type",
+        type(),
+        "policies",
+        policies(),
+        "disabled",
+        isDisabled(),
+        "members",
+        members(),
+        "parent_groups",
+        parents(),
+        "aliases",
+        aliases().stream().map(Alias::login).sorted().toList(),
+        ALIAS_IDS,
+        aliases().stream().map(Alias::id).sorted().toList(),
+        "canonical_id",
+        kind == Kind.LOCAL_ALIAS ? aliases().getFirst().owner() : "",
+        "metadata",
+        metadata(),
+        "custom_metadata",
+        customMetadata,
+        "mfa_secrets",
+        secrets);
+  }
+
+  /** Returns a group's type as the API calls it. */
+  public String type() {
+    return switch (kind) {
+      case INTERNAL_GROUP -> "internal";
+      case EXTERNAL_GROUP -> "external";
+      case ENTITY, LOCAL_ALIAS -> "";
+    };
+  }
+
+  /** Returns whether two states have the same aliases, but under other IDs. */
+  static boolean hasOtherAliasIds(ItemPart one, ItemPart other) {
+    return one.fields().get("aliases").equals(other.fields().get("aliases"))
+        && !one.fields().get(ALIAS_IDS).equals(other.fields().get(ALIAS_IDS));
+  }
+
+  /** Compares it as {@code diff} does. The fields say how to get back to this state. */
+  public ItemComparison compareWithLater(Identity later) {
+    return ItemComparison.backward(asItem(), later.asItem());
+  }
+
+  public ItemPart asItem() {
+    return toPart(new RecordName(ItemTable.IDENTITIES, "", "", "", ""));
+  }
+
   ItemPart toPart(RecordName source) {
-    JsonObject fields =
-        Json.of(
-            "name",
-            name,
-            "type",
-            kind == Kind.EXTERNAL_GROUP
-                ? "external"
-                : kind == Kind.INTERNAL_GROUP ? "internal" : "",
-            "policies",
-            policies,
-            "disabled",
-            disabled,
-            "members",
-            members,
-            "parent_groups",
-            parents,
-            "aliases",
-            aliases.stream().map(Alias::login).toList(),
-            "canonical_id",
-            kind == Kind.LOCAL_ALIAS ? aliases.getFirst().owner() : "",
-            "metadata",
-            pairs(Stream.of(metadata)),
-            "custom_metadata",
-            pairs(aliases.stream().map(Alias::customMetadata)),
-            "mfa_secrets",
-            pairs(Stream.of(mfaSecrets)));
-    ItemPart part = new ItemPart(source, source.type(), id, source.enginePath() + path(), fields);
-    part.isAutomatic =
-        kind == Kind.LOCAL_ALIAS
-            || (kind == Kind.ENTITY
-                && isGenerated(name)
-                && policies.isEmpty()
-                && metadata.isEmpty());
+    ItemPart part =
+        new ItemPart(source, source.type(), id(), source.enginePath() + path(), fields());
+    part.isAutomatic = kind == Kind.LOCAL_ALIAS || isFromLogin();
     return part;
   }
 
-  private static byte[] decompress(byte[] content) throws IOException {
-    if (content.length == 0 || content[0] != 'S') {
-      return content;
-    }
-    try (InputStream in =
-        new FramedSnappyCompressorInputStream(
-            new ByteArrayInputStream(content, 1, content.length - 1))) {
-      return in.readAllBytes();
-    }
-  }
-
-  private static Identity entity(ProtobufMessage entity) {
-    Map<String, String> mfaSecrets = new TreeMap<>();
-    entity
-        .messages(10)
-        .forEach(pair -> mfaSecrets.put(pair.text(1), HexFormat.of().formatHex(pair.bytes(2))));
-    return new Identity(
-        Kind.ENTITY,
-        entity.text(2),
-        entity.text(3),
-        entity.texts(8),
-        entity.number(11) != 0,
-        map(entity.messages(4)),
-        entity.messages(1).stream().map(Alias::new).toList(),
-        List.of(),
-        List.of(),
-        mfaSecrets);
-  }
-
-  private static Identity group(ProtobufMessage group) {
-    boolean external = group.text(12).equals("external");
-    return new Identity(
-        external ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP,
-        group.text(1),
-        group.text(2),
-        group.texts(3),
-        false,
-        map(group.messages(6)),
-        group.messages(11).stream().map(Alias::new).toList(),
-        external ? List.of() : group.texts(5),
-        group.texts(4),
-        Map.of());
-  }
-
-  private static Identity localAlias(Alias alias) {
-    return new Identity(
-        Kind.LOCAL_ALIAS,
-        alias.id(),
-        "",
-        List.of(),
-        false,
-        Map.of(),
-        List.of(alias),
-        List.of(),
-        List.of(),
-        Map.of());
-  }
-
-  private static Map<String, String> map(List<ProtobufMessage> pairs) {
-    Map<String, String> map = new TreeMap<>();
-    pairs.forEach(pair -> map.put(pair.text(1), pair.text(2)));
+  static JsonObject map(List<ProtobufMessage> pairs) {
+    Map<String, String> sorted = new TreeMap<>();
+    pairs.forEach(pair -> sorted.put(pair.text(1), pair.text(2)));
+    JsonObject map = new JsonObject();
+    sorted.forEach(map::addProperty);
     return map;
-  }
-
-  private static List<String> pairs(Stream<Map<String, String>> maps) {
-    return maps.flatMap(map -> map.entrySet().stream()).map(Object::toString).sorted().toList();
-  }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return path();
   }
 }

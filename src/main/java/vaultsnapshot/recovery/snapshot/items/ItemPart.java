@@ -6,8 +6,11 @@ import com.google.gson.JsonObject;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import vaultsnapshot.core.text.Json;
@@ -27,6 +30,7 @@ public final class ItemPart {
   private final JsonObject fields;
 
   // These are set only while the record is read.
+  Instant takenAt = Instant.EPOCH;
   boolean isSoftDeleted;
   boolean isAutomatic;
   Optional<Instant> changedAt = Optional.empty();
@@ -37,16 +41,7 @@ public final class ItemPart {
     this.type = type;
     this.id = id;
     this.path = path;
-    this.fields = new JsonObject();
-    content
-        .asMap()
-        .forEach((name, value) -> {
-          if (value instanceof JsonObject inner && type.looksInto(name)) {
-            inner.asMap().forEach((field, each) -> fields.add(name + "." + field, each));
-          } else {
-            fields.add(name, value);
-          }
-        });
+    this.fields = type.fields().flatten(content);
   }
 
   public RecordName source() {
@@ -100,13 +95,58 @@ public final class ItemPart {
     return describedEngine;
   }
 
+  /** Returns the time of its snapshot. */
+  public Instant takenAt() {
+    return takenAt;
+  }
+
   /** Returns the keys of the records with the data of a KV v2 secret. */
   public List<String> versionKeys(String salt) {
-    KvMount mount = new KvMount(source.enginePath(), kvFolder(), true);
-    String name = path.substring(source.enginePath().length());
     return Json.texts(fields, "stored_versions").stream()
-        .map(version -> KvVersions.key(mount, salt, name, Long.parseLong(version)))
+        .map(version -> versionKey(salt, Long.parseLong(version)))
         .toList();
+  }
+
+  /** Like {@link #versionKeys}, for the newest version. */
+  public String currentVersionKey(String salt) {
+    return versionKey(salt, Json.wholeNumber(fields, "version").orElse(0L));
+  }
+
+  private String versionKey(String salt, long version) {
+    KvMount mount = new KvMount(source.enginePath(), kvFolder(), true);
+    return KvVersions.key(mount, salt, path.substring(source.enginePath().length()), version);
+  }
+
+  /** Returns the keys and folders of further records without which the item doesn't work. */
+  List<String> ownedRecords() {
+    if (type.form() == Form.OIDC_KEY) {
+      return oidcKeyIds().stream()
+          .map(keyId -> source.folder() + "oidc_tokens/public_keys/" + keyId)
+          .toList();
+    }
+    return type.owned().map(name -> source.folder() + type.fill(name, source.name())).stream()
+        .toList();
+  }
+
+  /** Returns the IDs of all keys that an OIDC key has published. */
+  List<String> oidcKeyIds() {
+    Set<String> ids = new LinkedHashSet<>();
+    Json.objects(fields, "key_ring").forEach(key -> Json.text(key, "key_id").ifPresent(ids::add));
+    for (String key : List.of("signing_key", "next_signing_key")) {
+      Json.text(Json.objectOrEmpty(fields, key), "kid").ifPresent(ids::add);
+    }
+    return List.copyOf(ids);
+  }
+
+  /** Returns what it has in common with an item that was created again in its place. */
+  public String nameKey() {
+    if (type.form() == Form.MFA_METHOD || type.form() == Form.MFA_ENFORCEMENT) {
+      String own = Json.text(fields, "name").orElse("");
+      return own.isEmpty() ? id : source.folder() + type.form() + " " + own;
+    }
+    String name = path.substring(source.enginePath().length());
+    return source.folder()
+        + (type.form() == Form.IDENTITIES ? name.toLowerCase(Locale.ROOT) : name);
   }
 
   /** Returns the key of the salt for {@link #versionKeys}. */

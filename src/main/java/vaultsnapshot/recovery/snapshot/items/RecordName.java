@@ -1,7 +1,5 @@
 package vaultsnapshot.recovery.snapshot.items;
 
-import java.util.regex.Matcher;
-
 /**
  * What a record's key shows, without decrypting the record.
  *
@@ -23,14 +21,9 @@ public record RecordName(
     return (type.path().startsWith("/") ? namespace : enginePath) + itemName();
   }
 
-  String itemName() {
-    Matcher match = type.names().matcher(name);
-    if (!match.matches()) {
-      throw new IllegalStateException("The row doesn't match its record");
-    }
-    StringBuilder path = new StringBuilder();
-    match.appendReplacement(path, type.path().replaceFirst("^/", ""));
-    return path.toString();
+  /** Returns its path below its engine, or below its namespace if the row says so. */
+  public String itemName() {
+    return type.fill(type.path().startsWith("/") ? type.path().substring(1) : type.path(), name);
   }
 
   /** Returns the same record with its name in the storage as its path. */
@@ -41,5 +34,21 @@ public record RecordName(
   /** Returns what {@link ItemPart#secretIdFolder} returns for the role of this secret ID. */
   public String secretIdFolder() {
     return folder + name.substring(0, name.lastIndexOf('/') + 1);
+  }
+
+  /** Returns whether it is the record of a token. */
+  public boolean isToken() {
+    return folder.endsWith("sys/") && name.startsWith("token/id/");
+  }
+
+  public boolean isTransitKey() {
+    return type.isKey() && name.startsWith("policy/");
+  }
+
+  /** Returns whether it is a user, role, entity, group or setting on which logins depend. */
+  public boolean letsIn() {
+    return type.form() == RecordType.Form.IDENTITIES
+        || folder.matches("(namespaces/[^/]+/)?auth/.+")
+        || (folder.endsWith("sys/") && name.startsWith("token/roles/"));
   }
 }

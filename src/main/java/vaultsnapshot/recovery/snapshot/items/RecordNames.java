@@ -23,10 +23,13 @@ public final class RecordNames {
   private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
 
   private final Set<String> readableFolders = new HashSet<>();
-  private final Map<String, Engine> byFolder = new HashMap<>();
-  private final Map<String, Engine> byAccessor = new HashMap<>();
+  private final Map<String, Owner> byFolder = new HashMap<>();
+  private final Map<String, Owner> byAccessor = new HashMap<>();
 
-  private record Engine(String path, String type, boolean isBuiltIn) {}
+  /**
+   * @param isSelfContained whether it makes its own keys, and needs no other system
+   */
+  private record Owner(String path, String type, boolean isBuiltIn, boolean isSelfContained) {}
 
   public RecordNames(OpenSnapshot snapshot) throws IOException {
     Namespace.folders(snapshot).forEach((path, folder) -> namespaces.put(folder, path));
@@ -34,12 +37,13 @@ public final class RecordNames {
       Namespace namespace = snapshot.namespace(path);
       readableFolders.add(namespace.folder());
       for (Mount mount : namespace.mounts()) {
-        String type = mount.kind().replaceFirst("^ns_", "");
-        Engine engine =
-            new Engine(
+
+        Owner engine =
+            new Owner(
                 (path.isEmpty() ? "" : path + "/") + mount.path(),
-                (mount.isLogin() ? "auth/" : "") + type,
-                isBuiltIn(mount));
+                ItemTable.kindOf(mount),
+                isBuiltIn(mount),
+                mount.isSelfContained());
         byFolder.put(namespace.folderOf(mount), engine);
         byAccessor.put(Json.text(mount.description(), "accessor").orElse(""), engine);
       }
@@ -60,9 +64,9 @@ public final class RecordNames {
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
     // Tokens and leases can be told by their names, also where nothing can be decrypted.
-    Engine engine =
+    Owner engine =
         folders.group("engine").equals("sys/")
-            ? new Engine(namespace + "sys/", "system", true)
+            ? new Owner(namespace + "sys/", "system", true, true)
             : byFolder.get(folders.group());
     String folder = engine == null ? home : folders.group();
     String name = key.substring(folder.length());
@@ -80,14 +84,16 @@ public final class RecordNames {
    * record, also an old keyring or salt, and then can't read its newer data.
    */
   public boolean canGoBack(RecordName record) {
-    Engine engine = byFolder.get(record.folder());
+    Owner engine = byFolder.get(record.folder());
     return engine != null
         && switch (record.type().form()) {
           case JSON,
               NAMED_JSON,
               SETTINGS,
               OPAQUE,
-              NAMED_OPAQUE,
+              MFA_METHOD,
+              MFA_ENFORCEMENT,
+              OIDC_KEY,
               COMPANION,
               APP_ROLE,
               ROLE_ID,
@@ -96,15 +102,20 @@ public final class RecordNames {
               true;
           case UNKNOWN ->
               !engine.isBuiltIn()
-                  && !ItemTable.knows(engine.type())
+                  && !engine.isSelfContained()
                   && !record.name().matches("(?s)(.*/)?salt");
           default -> false;
         };
   }
 
+  /** Returns an alias as it may be shown, or else the accessor of its login method. */
+  public String showAlias(String alias) {
+    return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
+  }
+
   /** Returns whether a user has enabled the engine with this folder. */
   public boolean hasUserEngine(String folder) {
-    Engine engine = byFolder.get(folder);
+    Owner engine = byFolder.get(folder);
     return engine != null && !engine.isBuiltIn();
   }
 

@@ -1,12 +1,10 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -34,19 +32,27 @@ public final class RecordReader {
    * @param takenAt the snapshot's time
    */
   public static List<ItemPart> read(RecordName source, byte[] content, Instant takenAt) {
+    List<ItemPart> parts;
     try {
-      return new RecordReader(source, content).parts(takenAt);
+      parts = new RecordReader(source, content).parts(takenAt);
     } catch (IOException | RuntimeException otherForm) {
-      return List.of(new RecordReader(source.asUnknown(), content).unknown());
+      parts = List.of(new RecordReader(source.asUnknown(), content).unknown());
     }
+    for (ItemPart part : parts) {
+      part.takenAt = takenAt;
+    }
+    return parts;
   }
 
   private List<ItemPart> parts(Instant takenAt) throws IOException {
     return switch (source.type().form()) {
-      case JSON, SETTINGS, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR -> List.of(part(json()));
+      case AUTOPILOT -> List.of(part(Autopilot.settings(json())));
+      case JSON, SETTINGS, OIDC_KEY, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR ->
+          List.of(part(json()));
       case OPAQUE, COMPANION -> List.of(part(hash()));
       case NAMED_JSON -> List.of(named(Json.text(json(), "name").orElse(""), json()));
-      case NAMED_OPAQUE -> List.of(named(ProtobufMessage.parse(content).text(1), hash()));
+      case MFA_METHOD -> List.of(part(mfaMethod()));
+      case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
       case ROLE_ID -> {
         String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
         yield List.of(below(role, hash()));
@@ -54,7 +60,9 @@ public final class RecordReader {
       case KV_SETTINGS -> List.of(kvSettings());
       case KV_METADATA -> List.of(kvSecret(takenAt));
       case IDENTITIES ->
-          Identity.read(content).stream().map(identity -> identity.toPart(source)).toList();
+          IdentityBucket.read(source.key(), content).identities().stream()
+              .map(identity -> identity.toPart(source))
+              .toList();
       case MOUNTS -> mounts();
       case AUDIT_DEVICES -> entries().stream().map(entry -> below(ownName(entry), entry)).toList();
       case NAMESPACE -> {
@@ -88,7 +96,7 @@ public final class RecordReader {
   /** A secret can have the same path, so the ID is another. */
   private ItemPart kvSettings() {
     JsonObject settings = KvMetadata.settings(ProtobufMessage.parse(content), 1);
-    settings.asMap().remove("delete_version_after", new JsonPrimitive("0s")); // The default.
+
     return new ItemPart(source, source.type(), source.key(), source.path(), settings);
   }
 
@@ -164,7 +172,34 @@ public final class RecordReader {
     return StoredJson.parse(source.key(), content);
   }
 
+  /** The numbers of the fields are those of Vault's {@code helper/identity/mfa/types.proto}. */
+  private JsonObject mfaMethod() {
+    ProtobufMessage method = ProtobufMessage.parse(content);
+    return Json.of("name", method.text(2), ItemPart.DATA, Sha256.hex(method.without(2).toBytes()));
+  }
+
+  private ItemPart mfaEnforcement() {
+    ProtobufMessage enforcement = ProtobufMessage.parse(content);
+    return named(
+        enforcement.text(1),
+        Json.of(
+            "name",
+            enforcement.text(1),
+            "mfa_method_ids",
+            enforcement.texts(3),
+            "auth_method_accessors",
+            enforcement.texts(4),
+            "auth_method_types",
+            enforcement.texts(5),
+            "identity_group_ids",
+            enforcement.texts(6),
+            "identity_entity_ids",
+            enforcement.texts(7),
+            ItemPart.DATA,
+            Sha256.hex(enforcement.without(1, 3, 4, 5, 6, 7, 8).toBytes())));
+  }
+
   private JsonObject hash() {
-    return Json.of(ItemPart.DATA, HexFormat.of().formatHex(Sha256.newDigest().digest(content)));
+    return Json.of(ItemPart.DATA, Sha256.hex(content));
   }
 }

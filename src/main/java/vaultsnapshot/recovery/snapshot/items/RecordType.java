@@ -1,29 +1,28 @@
 package vaultsnapshot.recovery.snapshot.items;
 
-import java.util.List;
+import com.google.gson.JsonObject;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/**
- * A row of the {@link ItemTable}. Fields have their stored names. {@code a.b} is the field {@code
- * b} in the object {@code a}.
- *
- * @param names the records' names below their engine's folder
- * @param path the item's path below its engine, with {@code $1} for a group of {@code names}. With
- *     a slash in front, it is below the namespace. For noise, this is the kind of noise
- * @param shown the only fields whose values may be shown
- * @param durations those of {@code shown} whose numbers are nanoseconds
- * @param credentials the fields that clients or other systems must match, and their counters
- * @param ignored the fields that the server changes by itself
- */
-public record RecordType(
-    Form form,
-    Pattern names,
-    String path,
-    List<String> shown,
-    List<String> durations,
-    List<String> credentials,
-    List<String> ignored) {
+/** A row of the {@link ItemTable}. Its methods name fields as {@link Fields} does. */
+public final class RecordType {
+  private final Form form;
+
+  /** The records' names below their engine's folder. */
+  private final Pattern names;
+
+  /**
+   * The item's path below its engine, with {@code $1} for a group of {@link #names}. With a slash
+   * in front, it is below the namespace. For noise, this is the kind of noise.
+   */
+  private final String path;
+
+  private final Fields fields = new Fields();
+  private Recreation recreation = Recreation.UNKNOWN;
+  private Optional<String> owned = Optional.empty();
+  private boolean holdsKey;
+  private boolean onlyByName;
 
   /** How to read a record, and what it is to its item. */
   public enum Form {
@@ -35,8 +34,14 @@ public record RecordType(
     SETTINGS,
     /** An item of which nothing may be shown, not even the names of its fields. */
     OPAQUE,
-    /** Like {@link #OPAQUE}. It is protobuf, whose first field is its name. */
-    NAMED_OPAQUE,
+    /** Protobuf with a name. Of its other fields, nothing may be shown. */
+    MFA_METHOD,
+    /** Protobuf, whose name replaces the ID in the path. */
+    MFA_ENFORCEMENT,
+    /** JSON with a ring of keys. See {@link ItemPart#ownedRecords}. */
+    OIDC_KEY,
+    /** Settings with a zero for each default. See {@link Autopilot}. */
+    AUTOPILOT,
     /** Another record of the item with the same path. It changes together with the main one. */
     COMPANION,
     KV_METADATA,
@@ -71,45 +76,174 @@ public record RecordType(
     /** The table doesn't know it. Its path is the engine's path and its name in the storage. */
     UNKNOWN;
 
+    /** Returns whether its item exists also without a record, and then has its defaults. */
+    public boolean hasDefaults() {
+      return this == SETTINGS || this == KV_SETTINGS || this == AUTOPILOT;
+    }
+
+    /** Returns whether its key has the item's ID. One that is created again gets another record. */
+    public boolean isStoredById() {
+      return this == NAMED_JSON
+          || this == MFA_METHOD
+          || this == MFA_ENFORCEMENT
+          || this == IDENTITIES;
+    }
+
     /** Returns whether people would count such a record as one entry of its engine. */
     public boolean isEntry() {
       return switch (this) {
-        case JSON, NAMED_JSON, OPAQUE, NAMED_OPAQUE, KV_METADATA, APP_ROLE, UNKNOWN -> true;
+        case JSON,
+            NAMED_JSON,
+            OPAQUE,
+            MFA_METHOD,
+            MFA_ENFORCEMENT,
+            OIDC_KEY,
+            KV_METADATA,
+            APP_ROLE,
+            UNKNOWN ->
+            true;
         default -> false;
       };
     }
   }
 
+  private RecordType(Form form, String names, String path) {
+    this.form = form;
+    this.names = Pattern.compile(names, Pattern.DOTALL);
+    this.path = path;
+  }
+
   static RecordType row(Form form, String names, String path) {
-    Pattern pattern = Pattern.compile(names, Pattern.DOTALL);
-    return new RecordType(form, pattern, path, List.of(), List.of(), List.of(), List.of());
+    return new RecordType(form, names, path);
   }
 
-  RecordType shows(String fields) {
-    return new RecordType(form, names, path, plus(shown, fields), durations, credentials, ignored);
+  static RecordType json(String names, String path) {
+    return row(Form.JSON, names, path);
   }
 
-  RecordType showsDurations(String fields) {
-    return new RecordType(
-        form, names, path, plus(shown, fields), plus(durations, fields), credentials, ignored);
+  static RecordType settings(String names, String path) {
+    return row(Form.SETTINGS, names, path);
   }
 
-  RecordType withCredentials(String fields) {
-    return new RecordType(form, names, path, shown, durations, plus(credentials, fields), ignored);
+  static RecordType noise(String names, String kind) {
+    return row(Form.NOISE, names, kind);
   }
 
-  RecordType ignores(String fields) {
-    return new RecordType(form, names, path, shown, durations, credentials, plus(ignored, fields));
+  /** Returns a row for a user or role whose logins get tokens. */
+  static RecordType login(String names, String path) {
+    return login(Form.JSON, names, path);
   }
 
-  /** Returns whether the table names fields inside this one. In others, users choose the names. */
-  boolean looksInto(String field) {
-    return Stream.of(shown, credentials, ignored)
-        .flatMap(List::stream)
-        .anyMatch(name -> name.startsWith(field + "."));
+  static RecordType login(Form form, String names, String path) {
+    return row(form, names, path)
+        .shows("token_policies policies Policies token_bound_cidrs token_num_uses")
+        .shows("token_no_default_policy")
+        .showsDurations("token_ttl token_max_ttl token_explicit_max_ttl token_period");
   }
 
-  private static List<String> plus(List<String> fields, String more) {
-    return Stream.concat(fields.stream(), Stream.of(more.strip().split("\\s+"))).toList();
+  RecordType shows(String shown) {
+    fields.shows(shown);
+    return this;
+  }
+
+  RecordType showsDurations(String shown) {
+    fields.showsDurations(shown);
+    return this;
+  }
+
+  RecordType withCredentials(String credentials) {
+    fields.withCredentials(credentials);
+    return this;
+  }
+
+  RecordType ignores(String ignored) {
+    fields.ignores(ignored);
+    return this;
+  }
+
+  RecordType hasMap(String field) {
+    fields.hasMap(field);
+    return this;
+  }
+
+  RecordType withDefaults(JsonObject defaults) {
+    fields.withDefaults(defaults);
+    return this;
+  }
+
+  /** Names credentials that the server replaces by itself. That is no change. */
+  RecordType rotates(String credentials) {
+    return withCredentials(credentials).ignores(credentials);
+  }
+
+  RecordType isCreatedAgainIf(Recreation rule) {
+    recreation = rule;
+    return this;
+  }
+
+  /**
+   * Names a record or a folder without which the item doesn't work, with {@code $1} as in the path.
+   * The server changes these by itself, so give them a row as noise.
+   */
+  RecordType owns(String records) {
+    owned = Optional.of(records);
+    return this;
+  }
+
+  /**
+   * Says that the item is a key. One that is in the way gets another name, and is never deleted.
+   */
+  RecordType holdsKey() {
+    holdsKey = true;
+    return this;
+  }
+
+  /** Says that the item never comes back as a part of a folder. */
+  RecordType onlyByName() {
+    onlyByName = true;
+    return this;
+  }
+
+  public Form form() {
+    return form;
+  }
+
+  public String path() {
+    return path;
+  }
+
+  public Fields fields() {
+    return fields;
+  }
+
+  public boolean isKey() {
+    return holdsKey;
+  }
+
+  public boolean isOnlyByName() {
+    return onlyByName;
+  }
+
+  Recreation recreation() {
+    return recreation;
+  }
+
+  Optional<String> owned() {
+    return owned;
+  }
+
+  boolean matches(String name) {
+    return names.matcher(name).matches();
+  }
+
+  /** Puts the groups of a record's name into a text with {@code $1}. */
+  String fill(String template, String name) {
+    Matcher match = names.matcher(name);
+    if (!match.matches()) {
+      throw new IllegalStateException("The row doesn't match its record");
+    }
+    StringBuilder filled = new StringBuilder();
+    match.appendReplacement(filled, template);
+    return filled.toString();
   }
 }

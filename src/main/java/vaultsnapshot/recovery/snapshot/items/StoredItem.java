@@ -1,10 +1,13 @@
 package vaultsnapshot.recovery.snapshot.items;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +15,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
-import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** The records of one item in a snapshot. They contain secrets. */
 public final class StoredItem {
@@ -28,6 +30,9 @@ public final class StoredItem {
 
   /** The decrypted records by their keys. */
   private final Map<String, byte[]> records = new TreeMap<>();
+
+  /** The keys of those records that {@link ItemPart#ownedRecords} names. */
+  private final Set<String> ownedKeys = new TreeSet<>();
 
   /** The secret IDs of an AppRole, each with the keys of its record and its accessor. */
   private final Map<ItemPart, List<String>> secretIds = new LinkedHashMap<>();
@@ -41,39 +46,39 @@ public final class StoredItem {
    *
    * @param names may be those of an older snapshot, so that moved engines keep their paths
    * @param folders of the engines to search
-   * @param wanted gets the path of an item, and the key of one of its records
+   * @param wanted gets the path of an item, and the name of one of its records
    */
   public static Map<String, StoredItem> find(
       OpenSnapshot snapshot,
       RecordNames names,
       Collection<String> folders,
-      BiPredicate<String, String> wanted)
+      BiPredicate<String, RecordName> wanted)
       throws IOException {
     Map<String, StoredItem> items = new LinkedHashMap<>();
-    for (String folder : folders) {
-      try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-        while (reader.next(folder)) {
-          RecordName name = names.of(reader.key());
+    Instant takenAt = snapshot.takenAt();
+    snapshot.scan(
+        folders,
+        (key, encrypted) -> {
+          RecordName name = names.of(key);
           if (mayBeWanted(name, wanted)) {
-            byte[] content = snapshot.keyring().decrypt(name.key(), reader.value());
-            ItemPart part = RecordReader.read(name, content, reader.archive().time()).getFirst();
-            if (wanted.test(part.path(), name.key())) {
+            byte[] content = encrypted.read();
+            ItemPart part = RecordReader.read(name, content, takenAt).getFirst();
+            if (wanted.test(part.path(), name)) {
               items.computeIfAbsent(part.id(), _ -> new StoredItem(part)).add(part, content);
             }
           }
-        }
-      }
-    }
+        });
     addSecretIds(snapshot, names, items.values());
+    addOwnedRecords(snapshot, items.values());
     return items;
   }
 
   /** Decides without decrypting, where the key shows the path. */
-  private static boolean mayBeWanted(RecordName name, BiPredicate<String, String> wanted) {
+  private static boolean mayBeWanted(RecordName name, BiPredicate<String, RecordName> wanted) {
     return switch (name.type().form()) {
-      case NAMED_JSON, NAMED_OPAQUE, ROLE_ID -> true;
+      case NAMED_JSON, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
       case NOISE, IDENTITIES, KV_METADATA, KV_SETTINGS, SECRET_ID, SECRET_ID_ACCESSOR -> false;
-      default -> wanted.test(name.path(), name.key());
+      default -> wanted.test(name.path(), name);
     };
   }
 
@@ -84,62 +89,61 @@ public final class StoredItem {
     }
   }
 
-  /** Only a role shows which secret IDs it has, and their accessors stand before it. */
+  private static void addOwnedRecords(OpenSnapshot snapshot, Collection<StoredItem> items)
+      throws IOException {
+    Map<String, StoredItem> owners = new HashMap<>();
+    for (StoredItem item : items) {
+      item.main.ifPresent(part -> part.ownedRecords().forEach(key -> owners.put(key, item)));
+    }
+    snapshot.scan(
+        owners.keySet(),
+        (key, content) -> {
+          String folder = key.substring(0, key.lastIndexOf('/') + 1);
+          StoredItem owner = owners.getOrDefault(key, owners.get(folder));
+          if (owner != null) {
+            owner.records.put(key, content.read());
+            owner.ownedKeys.add(key);
+          }
+        });
+  }
+
+  /** Only a role shows which secret IDs it has, and only a secret ID which accessor is its own. */
   private static void addSecretIds(
       OpenSnapshot snapshot, RecordNames names, Collection<StoredItem> items) throws IOException {
     Map<String, StoredItem> roles = new HashMap<>();
     items.forEach(item -> item.secretIdFolder().ifPresent(folder -> roles.put(folder, item)));
-    for (String engine :
-        roles.values().stream().map(role -> role.source().folder()).distinct().toList()) {
-      Map<String, Map.Entry<StoredItem, ItemPart>> byHmac = new HashMap<>();
-      read(
-          snapshot,
-          names,
-          engine + "secret_id",
-          name -> roles.containsKey(name.secretIdFolder()),
-          (part, content) -> {
-            RecordName name = part.source();
-            StoredItem role = Objects.requireNonNull(roles.get(name.secretIdFolder()));
-            role.records.put(name.key(), content);
-            role.secretIds.put(part, new ArrayList<>(List.of(name.key())));
-            byHmac.put(name.key().substring(name.secretIdFolder().length()), Map.entry(role, part));
-          });
-      read(
-          snapshot,
-          names,
-          engine + "accessor",
-          _ -> !byHmac.isEmpty(),
-          (part, content) ->
-              Json.text(part.fields(), "secret_id_hmac")
-                  .map(byHmac::get)
-                  .ifPresent(owner -> {
-                    owner.getKey().records.put(part.source().key(), content);
-                    owner
-                        .getKey()
-                        .secretIds
-                        .getOrDefault(owner.getValue(), new ArrayList<>())
-                        .add(part.source().key());
-                  }));
-    }
+    Map<String, Map.Entry<StoredItem, List<String>>> byHmac = new HashMap<>();
+    Set<String> accessorFolders = new HashSet<>();
+    snapshot.scan(
+        roles.keySet(),
+        (key, encrypted) -> {
+          RecordName name = names.of(key);
+          StoredItem role = Objects.requireNonNull(roles.get(name.secretIdFolder()));
+          byte[] content = encrypted.read();
+          List<String> keys = new ArrayList<>(List.of(key));
+          role.records.put(key, content);
+          role.secretIds.put(
+              RecordReader.read(name, content, role.first.takenAt()).getFirst(), keys);
+          String hmac = key.substring(name.secretIdFolder().length());
+          byHmac.put(name.folder() + hmac, Map.entry(role, keys));
+          accessorFolders.add(name.folder() + "accessor");
+        });
+    snapshot.scan(
+        accessorFolders,
+        (key, encrypted) -> {
+          byte[] content = encrypted.read();
+          String hmac = Json.text(StoredJson.parse(key, content), "secret_id_hmac").orElse("");
+          Map.Entry<StoredItem, List<String>> owner = byHmac.get(names.of(key).folder() + hmac);
+          if (owner != null) {
+            owner.getKey().records.put(key, content);
+            owner.getValue().add(key);
+          }
+        });
   }
 
-  private static void read(
-      OpenSnapshot snapshot,
-      RecordNames names,
-      String prefix,
-      Predicate<RecordName> wanted,
-      BiConsumer<ItemPart, byte[]> receiver)
-      throws IOException {
-    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.next(prefix)) {
-        RecordName name = names.of(reader.key());
-        if (wanted.test(name)) {
-          byte[] content = snapshot.keyring().decrypt(name.key(), reader.value());
-          receiver.accept(
-              RecordReader.read(name, content, reader.archive().time()).getFirst(), content);
-        }
-      }
-    }
+  /** Returns what identifies it in all snapshots. */
+  public String id() {
+    return first.id();
   }
 
   /** Returns the path with its namespace. */
@@ -157,8 +161,24 @@ public final class StoredItem {
     return main;
   }
 
+  /** Returns the fields of its main record as they are compared. */
+  public JsonObject fields() {
+    return main.orElseThrow().fields();
+  }
+
+  /** Returns a copy of its main record as it is stored. */
+  public JsonObject json() throws IOException {
+    String key = source().key();
+    return StoredJson.parse(key, Objects.requireNonNull(records.get(key)));
+  }
+
   public Map<String, byte[]> records() {
     return Collections.unmodifiableMap(records);
+  }
+
+  /** Returns the keys of the records that the server adds and removes while the item is in use. */
+  public Set<String> ownedKeys() {
+    return Collections.unmodifiableSet(ownedKeys);
   }
 
   public Optional<String> secretIdFolder() {
@@ -179,6 +199,6 @@ public final class StoredItem {
 
   /** Returns whether the engine has default settings without it. */
   public boolean isSettings() {
-    return source().type().form() == Form.SETTINGS;
+    return source().type().form() == RecordType.Form.SETTINGS;
   }
 }

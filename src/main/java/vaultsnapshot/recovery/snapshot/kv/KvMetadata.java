@@ -125,6 +125,11 @@ public final class KvMetadata {
     return versions.stream().filter(version -> version.number() == number).findFirst();
   }
 
+  /** Returns the number of a version that a user asks for. As in Vault, 0 is the newest. */
+  public long numberOf(Optional<Long> version) {
+    return version.filter(chosen -> chosen != 0).orElse(currentVersion);
+  }
+
   /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
   public List<Long> readableVersions() {
     List<Long> readable = new ArrayList<>(versions.size());

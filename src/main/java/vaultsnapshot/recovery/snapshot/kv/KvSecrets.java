@@ -3,16 +3,17 @@ package vaultsnapshot.recovery.snapshot.kv;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.Content;
+import vaultsnapshot.recovery.snapshot.Folders;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -118,56 +119,46 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  /**
-   * Reads the newest version of each secret in a folder, except deleted secrets.
-   *
-   * @param folder a path that ends with a slash
-   * @return the paths of the deleted secrets
-   * @throws MissingFromSnapshotException if there is none
-   */
-  public List<String> readFolder(String folder, Content.Visitor<KvSecret> receiver)
-      throws IOException, InterruptedException {
-    KvMount mount = mountOf(folder);
-    requireComplete(mount);
-    String names = folder.substring(mount.path().length());
-    AtomicInteger found = new AtomicInteger();
-    List<String> deleted = new ArrayList<>();
-    Content.Visitor<KvSecret> counter =
-        (path, secret) -> {
-          found.incrementAndGet();
-          receiver.accept(path, secret);
-        };
-    if (mount.versioned()) {
-      new KvVersions(namespace, mount)
-          .read(
-              (metadata, takenAt) -> {
-                boolean isInFolder = metadata.name().startsWith(names);
-                if (isInFolder && metadata.isDeleted(takenAt)) {
-                  deleted.add(mount.path() + metadata.name());
-                  return Optional.empty();
-                }
-                return isInFolder ? Optional.of(metadata.currentVersion()) : Optional.empty();
-              },
-              counter);
-    } else {
-      readUnversioned(mount, names, counter);
-    }
-    if (found.get() == 0) {
-      throw !deleted.isEmpty()
-          ? new MissingFromSnapshotException(
-              "All %d secrets in %s were deleted before the snapshot was taken."
-                  .formatted(deleted.size(), folder))
-          : notFound(folder);
-    }
-    return deleted;
+  /** Chooses among the secrets of an engine. */
+  public interface Choice extends KvVersions.Choice {
+    /** Returns whether to read a secret of KV v1. */
+    boolean wants(String name);
   }
 
-  private void readUnversioned(KvMount mount, String names, Content.Visitor<KvSecret> receiver)
+  /**
+   * Reads the chosen secrets in one pass.
+   *
+   * @param names the paths below the engine at which the choice wants any. An empty one, or one
+   *     that ends with a slash, is a folder
+   */
+  public void read(
+      Mount engine, Collection<String> names, Choice choice, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    KvMount mount = mountOf(engine.path());
+    boolean hasFolder = names.stream().anyMatch(name -> name.isEmpty() || name.endsWith("/"));
+    if (hasFolder) {
+      requireComplete(mount);
+    }
+    if (!mount.versioned()) {
+      readUnversioned(mount, names, choice, receiver);
+    } else if (hasFolder) {
+      new KvVersions(namespace, mount).read(choice, receiver);
+    } else {
+      new KvVersions(namespace, mount).readSome(names, choice, receiver);
+    }
+  }
+
+  private void readUnversioned(
+      KvMount mount, Collection<String> names, Choice choice, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
-      while (reader.next(mount.storage() + names)) {
-        String path = mount.path() + reader.key().substring(mount.storage().length());
-        receiver.accept(path, unversioned(path, reader));
+      for (String prefix : EntryReader.inStoredOrder(names)) {
+        while (reader.next(mount.storage() + prefix)) {
+          String name = reader.key().substring(mount.storage().length());
+          if (choice.wants(name)) {
+            receiver.accept(mount.path() + name, unversioned(mount.path() + name, reader));
+          }
+        }
       }
     }
   }
@@ -196,8 +187,8 @@ public record KvSecrets(Namespace namespace) {
     List<Content<KvSecret>> found = new ArrayList<>();
     if (mount.versioned()) {
       new KvVersions(namespace, mount)
-          .readOne(
-              name,
+          .readSome(
+              List.of(name),
               (metadata, _) ->
                   metadata.name().equals(name)
                       ? Optional.of(readableVersion(path, metadata, version))
@@ -222,23 +213,32 @@ public record KvSecrets(Namespace namespace) {
 
   private static long readableVersion(String path, KvMetadata metadata, Optional<Long> version)
       throws IOException {
+    Optional<String> reason = whyUnreadable(path, metadata, version);
+    if (reason.isPresent()) {
+      throw new MissingFromSnapshotException(reason.get());
+    }
+    return metadata.numberOf(version);
+  }
+
+  /** Says why the snapshot lacks a version of a secret, or its newest one. */
+  public static Optional<String> whyUnreadable(
+      String path, KvMetadata metadata, Optional<Long> version) {
+    long number = metadata.numberOf(version);
+    if (metadata.readableVersions().contains(number)) {
+      return Optional.empty();
+    }
     if (metadata.readableVersions().isEmpty()) {
-      throw new MissingFromSnapshotException(
+      return Optional.of(
           "The snapshot contains no readable version of %s. Choose an earlier snapshot with --snapshot."
               .formatted(path));
     }
-    // As in Vault, version 0 is the newest.
-    long number = version.filter(chosen -> chosen != 0).orElse(metadata.currentVersion());
-    if (!metadata.readableVersions().contains(number)) {
-      throw new MissingFromSnapshotException(
-          "The snapshot doesn't contain version %d of %s, only %s.%s Choose another version with --secret-version, or an earlier snapshot with --snapshot."
-              .formatted(
-                  number,
-                  path,
-                  metadata.readableVersions(),
-                  metadata.describe(number).isPresent() ? " That version was destroyed." : ""));
-    }
-    return number;
+    return Optional.of(
+        "The snapshot doesn't contain version %d of %s, only %s.%s Choose another version with --secret-version, or an earlier snapshot with --snapshot."
+            .formatted(
+                number,
+                path,
+                metadata.readableVersions(),
+                metadata.describe(number).isPresent() ? " That version was destroyed." : ""));
   }
 
   private KvMount mountOf(String path) throws IOException {
@@ -253,38 +253,59 @@ public record KvSecrets(Namespace namespace) {
                     .formatted(engine.get().path(), engine.get().type())));
   }
 
-  /** Explains why there is no secret at {@code path}, with the other paths in the snapshot. */
   private ExplainedException notFound(String path) throws IOException {
-    String folder = path.endsWith("/") ? path : path + "/";
-    // The path of Vault's API, which people copy from policies and logs.
-    String withoutData = path.replaceFirst("/(data|metadata)/", "/");
-    Set<String> similar = new HashSet<>();
+    requireNoneMistyped(List.of(path));
+    return new MissingFromSnapshotException(absence(path));
+  }
+
+  /** Says that the snapshot has no secret at a path. */
+  public static String absence(String path) {
+    return "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
+        .formatted(path);
+  }
+
+  /** Fails if the snapshot may have these secrets although no lookup has found them. */
+  public void requireAbsent(Mount engine, Collection<String> paths) throws IOException {
+    requireUpgraded(mountOf(engine.path()));
+    requireNoneMistyped(paths);
+  }
+
+  private void requireNoneMistyped(Collection<String> paths) throws IOException {
+    Map<String, String> mistakes = new HashMap<>();
+    for (String path : paths) {
+      // The path of Vault's API, which people copy from policies and logs.
+      String withoutData = path.replaceFirst("/(data|metadata)/", "/");
+      if (!withoutData.equals(path)) {
+        mistakes.put(
+            withoutData,
+            "%s isn't in this snapshot, but %s is. Type the path without 'data/' or 'metadata/'."
+                .formatted(path, withoutData));
+      }
+      String folder = path.endsWith("/") ? path : path + "/";
+      mistakes.put(folder, isFolder(path, folder));
+    }
+    List<String> found = new ArrayList<>();
     listReadable(
         "",
         secret -> {
-          if (secret.path().startsWith(folder)) {
-            similar.add(folder);
-          } else if (secret.path().equals(withoutData)) {
-            similar.add(withoutData);
+          for (String path : Folders.upFrom(secret.path())) {
+            if (found.isEmpty() && mistakes.containsKey(path)) {
+              found.add(mistakes.get(path));
+            }
           }
         });
-    if (similar.contains(folder)) {
-      return new ExplainedException(
-          "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: %svault-snapshot recover %s"
-              .formatted(
-                  path,
-                  namespace.path().isEmpty()
-                      ? ""
-                      : "VAULT_NAMESPACE=" + Printable.shellWord(namespace.path()) + " ",
-                  Printable.shellWord(folder)));
+    if (!found.isEmpty()) {
+      throw new ExplainedException(found.getFirst());
     }
-    if (similar.contains(withoutData)) {
-      return new ExplainedException(
-          "%s isn't in this snapshot, but %s is. Type the path without 'data/' or 'metadata/'."
-              .formatted(path, withoutData));
-    }
-    return new MissingFromSnapshotException(
-        "%s isn't in this snapshot. Choose another snapshot with --snapshot, or find the path and its namespace with 'kv list'."
-            .formatted(path));
+  }
+
+  private String isFolder(String path, String folder) {
+    return "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: %svault-snapshot recover %s"
+        .formatted(
+            path,
+            namespace.path().isEmpty()
+                ? ""
+                : "VAULT_NAMESPACE=" + Printable.shellWord(namespace.path()) + " ",
+            Printable.shellWord(folder));
   }
 }

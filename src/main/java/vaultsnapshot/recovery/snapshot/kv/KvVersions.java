@@ -7,11 +7,14 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
@@ -44,42 +47,41 @@ public final class KvVersions {
 
   /** Chooses which version of a secret to read, if any. */
   @FunctionalInterface
-  interface Choice {
+  public interface Choice {
     Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
   }
 
   /** Reads one version of each chosen secret. Also names those whose data is missing. */
   void read(Choice choice, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    read(mount.namePrefix(), choice, receiver);
+    read(List.of(mount.namePrefix()), choice, receiver);
   }
 
-  /** Like {@link #read(Choice, Content.Visitor)}, for a choice that wants only this secret. */
-  void readOne(String name, Choice choice, Content.Visitor<KvSecret> receiver)
+  /** Like {@link #read(Choice, Content.Visitor)}, for a choice that wants only these secrets. */
+  void readSome(Collection<String> names, Choice choice, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    String prefix = mount.namePrefix();
-    Optional<String> key = KvNames.of(namespace, mount).map(names -> names.metadataKey(name));
-    try (EntryReader reader = namespace.open()) {
-      // Otherwise all are searched, in case that a server encrypts names in another way.
-      if (key.isPresent() && reader.find(key.get()) && metadata(reader).name().equals(name)) {
-        prefix = key.get();
-      }
-    }
-    read(prefix, choice, receiver);
+    Set<String> keys = new HashSet<>();
+    KvNames.of(namespace, mount)
+        .ifPresent(known -> names.forEach(name -> keys.add(known.metadataKey(name))));
+    // Otherwise all are searched, in case that a server encrypts names in another way.
+    boolean hasAll = namespace.snapshot().getAll(keys).size() == names.size();
+    read(hasAll ? keys : List.of(mount.namePrefix()), choice, receiver);
   }
 
   private KvMetadata metadata(EntryReader entry) throws IOException {
     return KvMetadata.read(entry.key(), namespace.decrypt(entry));
   }
 
-  private void read(String namePrefix, Choice choice, Content.Visitor<KvSecret> receiver)
+  private void read(Collection<String> prefixes, Choice choice, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
-      while (reader.next(namePrefix)) {
-        KvMetadata secret = metadata(reader);
-        choice
-            .version(secret, reader.archive().time())
-            .ifPresent(number -> unsalted.add(new Version(secret, number)));
+      for (String prefix : EntryReader.inStoredOrder(prefixes)) {
+        while (reader.next(prefix)) {
+          KvMetadata secret = metadata(reader);
+          choice
+              .version(secret, reader.archive().time())
+              .ifPresent(number -> unsalted.add(new Version(secret, number)));
+        }
       }
       if (reader.find(mount.storage() + "salt")) {
         useSalt(new String(namespace.decrypt(reader), StandardCharsets.UTF_8));

@@ -6,6 +6,8 @@ import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.archive.ArchiveContent;
@@ -54,6 +56,15 @@ public final class EntryReader implements Closeable {
       archive.skipTowards(wanted);
     }
     return false;
+  }
+
+  /** Sorts keys or prefixes as an archive does, so that one reader can find all of them. */
+  public static List<String> inStoredOrder(Collection<String> keys) {
+    return keys.stream()
+        .map(key -> key.getBytes(StandardCharsets.UTF_8))
+        .sorted(Arrays::compareUnsigned)
+        .map(key -> new String(key, StandardCharsets.UTF_8))
+        .toList();
   }
 
   /** Saves time by leaving out some of the next entries in a folder, which ends with a slash. */

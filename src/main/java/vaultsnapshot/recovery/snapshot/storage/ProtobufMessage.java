@@ -6,8 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -141,6 +143,47 @@ public final class ProtobufMessage {
       }
     }
     return copy.toByteArray();
+  }
+
+  /** Returns a message without fields, to which the methods below add some. */
+  public static ProtobufMessage empty() {
+    return parse(new byte[0]);
+  }
+
+  /** Returns a copy in which a field has these texts. */
+  public ProtobufMessage withTexts(int field, Collection<String> texts) {
+    return with(field, texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList());
+  }
+
+  /** Returns a copy in which a field has these messages. */
+  public ProtobufMessage withMessages(int field, Collection<ProtobufMessage> messages) {
+    return with(field, messages.stream().map(ProtobufMessage::toBytes).toList());
+  }
+
+  /** Returns a copy without these fields. */
+  public ProtobufMessage without(Integer... removed) {
+    Set<Integer> numbers = Set.of(removed);
+    return parse(copyOf(field -> !numbers.contains(field)).toByteArray());
+  }
+
+  public byte[] toBytes() {
+    return copyOf(_ -> true).toByteArray();
+  }
+
+  private ProtobufMessage with(int number, List<byte[]> values) {
+    ByteArrayOutputStream copy = copyOf(field -> field != number);
+    values.forEach(value -> writeBytes(copy, number, value));
+    return parse(copy.toByteArray());
+  }
+
+  private ByteArrayOutputStream copyOf(IntPredicate wanted) {
+    ByteArrayOutputStream copy = new ByteArrayOutputStream();
+    for (Field field : fields) {
+      if (wanted.test(field.tag() >>> 3)) {
+        copy.write(bytes, field.tagStart(), field.end() - field.tagStart());
+      }
+    }
+    return copy;
   }
 
   public static void writeBytes(ByteArrayOutputStream out, int field, byte[] value) {

@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Compares and writes stored CAs that no server of today writes, or that Vault refuses. */
@@ -29,7 +29,7 @@ final class CertificateAuthoritiesTest {
   void unknownFieldsAndValuesAreNamed() throws Exception {
     issuer("a", "future_limit", 5, "future_default", false, "not_after_behavior", 9, "key_id", "k");
     entries.put("config/key/k", Json.of("private_key", "secret", "external_key_ref", "hsm:a"));
-    assertThat(compare("pki/issuer/a").lost())
+    assertThat(compare("issuer/a").lost())
         .map(field -> field.replaceFirst(" .*", ""))
         .containsExactly("future_limit", "leaf_not_after_behavior", "external_key_ref");
   }
@@ -38,21 +38,21 @@ final class CertificateAuthoritiesTest {
   void fieldOfARoleThatVaultIgnoresIsNamed() throws Exception {
     entries.put("role/web", Json.of("allow_any_name", true, "future_limit", 5));
     vault.data().put("pki/roles/web", Json.of("allow_any_name", true));
-    assertThat(compare("pki/roles/web")).isEqualTo(Difference.SAME.losing(List.of("future_limit")));
+    assertThat(compare("roles/web")).isEqualTo(Difference.SAME.losing(List.of("future_limit")));
   }
 
   @Test
   void chainsComeAfterTheirMembers() throws Exception {
     issuer("a", "manual_chain", List.of("a", "b"));
     issuer("b");
-    assertThat(items().keySet()).containsExactly("pki/issuer/b", "pki/issuer/a");
+    assertThat(items().keySet()).containsExactly("issuer/b", "issuer/a");
   }
 
   @Test
   void roleWithoutItsCaIsNotWritten() throws Exception {
     issuer("a");
     entries.put("role/web", Json.of("issuer", "a"));
-    assertThatThrownBy(() -> items().get("pki/roles/web").write().accept("pki/roles/web"))
+    assertThatThrownBy(() -> items().get("roles/web").comparer().compare("roles/web").write().run())
         .hasMessageContaining("CA is missing");
     assertThat(vault.data()).doesNotContainKey("pki/roles/web");
   }
@@ -63,12 +63,12 @@ final class CertificateAuthoritiesTest {
     issuer("a", "name", "root");
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", reference));
-    assertThat(compare("pki/roles/web").lost())
+    assertThat(compare("roles/web").lost())
         .singleElement()
         .asString()
         .contains("Also recover pki/issuer/root.");
-    selected.add("pki/issuer/root");
-    assertThat(compare("pki/roles/web").lost()).isEmpty();
+    selected.add("issuer/root");
+    assertThat(compare("roles/web").lost()).isEmpty();
   }
 
   @Test
@@ -78,7 +78,7 @@ final class CertificateAuthoritiesTest {
     entries.put("role/web", Json.of("issuer", "default"));
     live("issuer_name", "new", "certificate", "other");
     vault.data().put("pki/config/issuers", Json.of("default", "live"));
-    assertThat(compare("pki/roles/web").lost())
+    assertThat(compare("roles/web").lost())
         .singleElement()
         .asString()
         .contains("new default CA signs");
@@ -89,13 +89,13 @@ final class CertificateAuthoritiesTest {
     issuer("a", "name", "root");
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", "a"));
-    assertThat(items().get("pki/roles/web").whenMissing().read().state())
+    assertThat(items().get("roles/web").inNewEngine().read().state())
         .isEqualTo(Difference.State.FINAL);
-    for (String path : List.of("pki/roles/web", "pki/config/issuers")) {
+    for (String path : List.of("roles/web", "config/issuers")) {
       selected.clear();
       assertThat(compare(path).remarks())
           .containsExactly("Its CA is missing. Recover it together with pki/issuer/root.");
-      selected.add("pki/issuer/root");
+      selected.add("issuer/root");
       assertThat(compare(path)).isEqualTo(Difference.MISSING);
     }
   }
@@ -103,31 +103,28 @@ final class CertificateAuthoritiesTest {
   @Test
   void roleSaysIfAnotherCaSignsForIt() throws Exception {
     issuer("a", "name", "root");
-    selected.add("pki/issuer/root");
+    selected.add("issuer/root");
     entries.put("role/web", Json.of("issuer", "root"));
     live("issuer_name", "root", "certificate", "other");
-    assertThat(compare("pki/roles/web").lost())
-        .singleElement()
-        .asString()
-        .contains("Another CA now");
+    assertThat(compare("roles/web").lost()).singleElement().asString().contains("Another CA now");
   }
 
   @Test
   void otherCaWithTheSameNameStays() throws Exception {
     issuer("a");
     live("issuer_name", "a", "certificate", "other");
-    assertThat(compare("pki/issuer/a").state()).isEqualTo(Difference.State.FINAL);
+    assertThat(compare("issuer/a").state()).isEqualTo(Difference.State.FINAL);
   }
 
   @Test
   void revocationIsComparedInBothDirections() throws Exception {
     issuer("a", "revoked", true);
     live("issuer_name", "a", "certificate", "certificate a");
-    assertThat(compare("pki/issuer/a").remarks()).containsExactly("revoke it");
+    assertThat(compare("issuer/a").remarks()).containsExactly("revoke it");
 
     issuer("a");
     live("issuer_name", "a", "certificate", "certificate a", "revoked", true);
-    assertThat(compare("pki/issuer/a").state()).isEqualTo(Difference.State.FINAL);
+    assertThat(compare("issuer/a").state()).isEqualTo(Difference.State.FINAL);
   }
 
   @Test
@@ -150,19 +147,19 @@ final class CertificateAuthoritiesTest {
   }
 
   private Difference compare(String path) throws IOException, InterruptedException {
-    return items().get(path).comparison().compare(path);
+    return items().get(path).comparer().compare(path).difference();
   }
 
   private Map<String, Item> items() throws IOException, InterruptedException {
     Map<String, Item> items = new LinkedHashMap<>();
-    new CertificateAuthorities(
-            vault.session().data(""),
-            new Products(true, true),
+    new PkiItems(
             entries,
-            "pki/",
-            new LiveEngine("pki/", "pki", Json.of(), Optional.of("uuid")),
-            selected::contains)
-        .read(item -> items.put(item.path(), item));
+            new LiveEngine(vault.session().data(""), "pki/", Json.of("type", "pki"), true),
+            new Products(true, true),
+            _ -> true,
+            selected::contains,
+            "pki/")
+        .read(item -> items.put(item.name(), item));
     return items;
   }
 }

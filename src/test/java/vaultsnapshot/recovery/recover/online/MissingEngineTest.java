@@ -12,7 +12,10 @@ final class MissingEngineTest {
   void printedCommandHasTheFlagsThatCantBeSetLater() {
     JsonObject description = Json.of("type", "transit", "local", true, "seal_wrap", true);
     MissingEngine engine =
-        new MissingEngine(null, new Mount("core/local-mounts", description), "keys/", "keys/");
+        new MissingEngine(
+            new LiveEngine(null, "keys/", description, false),
+            new Mount("core/local-mounts", description),
+            "keys/");
     assertThat(engine.command())
         .isEqualTo("vault secrets enable -path=keys -local -seal-wrap transit");
   }

@@ -18,10 +18,14 @@ final class PoliciesTest {
   void unknownFieldIsNamed() throws Exception {
     JsonObject stored = Json.of("Raw", "", "Version", 2, "FutureLimit", 5, "FutureDefault", false);
     List<Item> items = new ArrayList<>();
-    new Policies(vault.session().data(""), new Products(true, true), Map.of("a", stored))
+    new Policies(
+            new LiveEngine(vault.session().data(""), "sys/", Json.of(), true),
+            new Products(true, true),
+            Map.of("a", stored))
         .read(items::add);
 
     Item policy = items.getFirst();
-    assertThat(policy.comparison().compare(policy.path()).lost()).containsExactly("FutureLimit");
+    assertThat(policy.comparer().compare(policy.name()).difference().lost())
+        .containsExactly("FutureLimit");
   }
 }

@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.cluster.PauseState.Clients;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
-import vaultsnapshot.recovery.snapshot.edit.LostMount;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Each way in which a pause can end. The recorded snapshots differ by the engine {@code gone/}. */
@@ -200,12 +200,11 @@ final class PausedRestoreTest {
     OpenSnapshot present = OpenableSnapshots.openBao();
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(present);
-    LostMount gone = new LostMount("", older.namespace("").engineOf("gone/").orElseThrow());
+    Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
     return PausePlan.of(
         PresentCluster.read(cluster.session(), cluster.target(), () -> present),
         older,
-        List.of(gone),
-        List.of());
+        PauseContent.ofEngines(List.of(gone)));
   }
 
   private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {

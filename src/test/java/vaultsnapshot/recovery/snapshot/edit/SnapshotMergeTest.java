@@ -22,9 +22,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.kv.AllSecrets;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -133,8 +135,7 @@ final class SnapshotMergeTest {
     assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(present))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("another cluster");
-    assertThatThrownBy(
-            () -> new SnapshotMerge(present, OpenableSnapshots.vault(), List.of(), List.of()))
+    assertThatThrownBy(() -> newMerge(present, OpenableSnapshots.vault(), List.of(), List.of()))
         .hasMessageContaining("another cluster");
   }
 
@@ -170,8 +171,7 @@ final class SnapshotMergeTest {
     String key = "sys/token/roles/app";
     OpenSnapshot planned = withEntry(present, key, "planned");
     SnapshotMerge merge =
-        new SnapshotMerge(
-            planned, older(present), List.of(), List.of(change(key, "sys/", "planned")));
+        newMerge(planned, older(present), List.of(), List.of(change(key, "sys/", "planned")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     merge.writeMerged(planned, out, () -> new ByteArrayInputStream(out.toByteArray()));
@@ -183,8 +183,7 @@ final class SnapshotMergeTest {
     assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
         .hasMessageContaining("other data than it should");
     assertThatThrownBy(() ->
-            new SnapshotMerge(
-                    planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
+            newMerge(planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
                 .writeMerged(planned, out, planned.archive()))
         .as("its engine was disabled")
         .hasMessageContaining("has changed since");
@@ -201,8 +200,7 @@ final class SnapshotMergeTest {
 
   private static SnapshotMerge merge(OpenSnapshot beforePause, String path) throws IOException {
     OpenSnapshot older = older(beforePause);
-    return new SnapshotMerge(
-        beforePause, older, List.of(new LostMount("", mount(older, path))), List.of());
+    return newMerge(beforePause, older, List.of(new Engine("", mount(older, path))), List.of());
   }
 
   private byte[] merged(OpenSnapshot paused) throws IOException {
@@ -258,8 +256,10 @@ final class SnapshotMergeTest {
 
   private static List<String> secrets(OpenSnapshot snapshot, String folder) throws Exception {
     List<String> secrets = new ArrayList<>();
-    new KvSecrets(snapshot.namespace(""))
-        .readFolder(folder, (path, secret) -> secrets.add(path + secret.read().data()));
+    AllSecrets.read(
+        new KvSecrets(snapshot.namespace("")),
+        folder,
+        (path, secret) -> secrets.add(path + secret.read().data()));
     return secrets;
   }
 
@@ -289,5 +289,15 @@ final class SnapshotMergeTest {
       }
     }
     return entries;
+  }
+
+  private static SnapshotMerge newMerge(
+      OpenSnapshot beforePause,
+      OpenSnapshot older,
+      List<Engine> engines,
+      List<RecordChange> records)
+      throws IOException {
+    return new SnapshotMerge(
+        beforePause, older, new SnapshotMerge.Changes(engines, Map.of(), records, List.of()));
   }
 }

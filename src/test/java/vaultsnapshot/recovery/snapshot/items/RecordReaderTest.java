@@ -58,7 +58,9 @@ final class RecordReaderTest {
   @Test
   void onlyCountersAreBothShownAndCredentials() throws IOException {
     forEachRecord((name, _) ->
-        assertThat(name.type().credentials().stream().filter(name.type().shown()::contains))
+        assertThat(
+                name.type().fields().credentials().stream()
+                    .filter(name.type().fields().shown()::contains))
             .isSubsetOf("latest_version", "min_available_version"));
   }
 

@@ -47,7 +47,7 @@ final class KvUpgradeTest {
   @Test
   void partOfAFolderIsNotRecoveredAsIfItWasAll() {
     List<String> read = new ArrayList<>();
-    assertThatThrownBy(() -> secrets.readFolder("late/", (path, _) -> read.add(path)))
+    assertThatThrownBy(() -> AllSecrets.read(secrets, "late/", (path, _) -> read.add(path)))
         .hasMessageContaining(REFUSAL);
     assertThat(read).isEmpty();
   }

@@ -1,0 +1,61 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.restore.PresentData;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Deadlines;
+import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+
+/** The cluster that a command changes, and the keys that open its snapshots. */
+record ClusterAccess(
+    CommandContext context, ScriptInput input, VaultClient vault, SnapshotUnsealer unsealer) {
+  /** The command's own requests can exceed the cluster's rate limit quotas. */
+  private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
+
+  /** Creates a client that waits for the cluster's rate limits. The caller closes it. */
+  static VaultClient connect(CommandContext context) throws InvalidInputException {
+    Runnable note =
+        () ->
+            context.note(
+                "A rate limit quota of the cluster slows this command down. Each request is retried for up to %d s."
+                    .formatted(QUOTA_WAIT.toSeconds()));
+    return ClusterLogin.connect(context).with(new RateLimitWait(QUOTA_WAIT, note));
+  }
+
+  /** Returns the API in the namespace in which the user types paths. */
+  DataApi api() {
+    return vault.data(ClusterLogin.token(context), context.namespace());
+  }
+
+  /** Returns a typed path with the namespace of {@code VAULT_NAMESPACE} in front. */
+  WantedPath complete(WantedPath typed) {
+    return typed.withPrefix(context.namespace().isEmpty() ? "" : context.namespace() + "/");
+  }
+
+  URI address() {
+    return vault.addresses().getFirst();
+  }
+
+  VaultSession logIn() throws IOException, InterruptedException {
+    return ClusterLogin.logIn(context, vault.until(Deadlines.transfer()));
+  }
+
+  /** Returns the cluster's present keys. The caller closes the result, and can't read its data. */
+  OpenSnapshot presentKeys() throws IOException, InterruptedException {
+    try (StagedFile file = StagedFile.createIn(context.temporaryFolder())) {
+      return PresentData.open(context, logIn(), file, unsealer);
+    }
+  }
+}

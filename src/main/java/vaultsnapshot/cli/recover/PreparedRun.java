@@ -1,0 +1,93 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.recover.Recovery;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.RecoveryResult;
+import vaultsnapshot.recovery.recover.paused.PausePlan;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * A plan with all that it needs to be written. {@code recover} and {@code undo} show it and ask in
+ * their own ways, and write it in the same way.
+ *
+ * @param file the snapshot from which the items come
+ * @param pause nothing if there is none, or if an obstacle stops the run
+ */
+record PreparedRun(
+    ClusterAccess access, TemporarySnapshot file, RecoveryPlan plan, Optional<PausePlan> pause) {
+  /** Compares the snapshot with the cluster, and changes nothing. */
+  static PreparedRun of(
+      ClusterAccess access,
+      RecoveryRequest request,
+      TemporarySnapshot file,
+      OpenSnapshot snapshot,
+      PresentClusterReader cluster)
+      throws IOException, InterruptedException {
+    RecoveryPlan plan =
+        RecoveryPlan.of(request, snapshot, cluster, file.count("Comparing", Optional.empty()));
+    file.endCount();
+    boolean pauses = plan.needsPause() && plan.obstacles().isEmpty();
+    return new PreparedRun(
+        access,
+        file,
+        plan,
+        pauses
+            ? Optional.of(PausePlan.of(cluster.run(), snapshot, plan.pause()))
+            : Optional.empty());
+  }
+
+  /** Writes the plan, and says what didn't come back. Returns whether everything did, and works. */
+  boolean write(PauseStep step) throws IOException, InterruptedException {
+    // The pause comes first, because aliases need their login methods, and the pause needs the rate
+    // limits as they were in the plan.
+    boolean complete = pause.isEmpty() || step.run(access.logIn(), pause.get(), plan);
+    if (plan.writes().isEmpty()) {
+      String remaining = RecoverTexts.remaining(plan);
+      if (pause.isPresent() && !remaining.isEmpty()) {
+        access.context().print(remaining);
+      }
+      return reportFailures(plan.refusals(), "") && complete;
+    }
+    RecoveryResult result =
+        new Recovery(plan, Polling.REAL_TIME)
+            .run(file.count("Writing", Optional.of(plan.writes().size())));
+    file.endCount();
+    if (result.interrupted()) {
+      throw new InterruptedException("Interrupted. " + RecoverTexts.rest(plan, result));
+    }
+    access.context().print(RecoverTexts.result(plan, result));
+    return reportFailures(result.failures(), RecoverTexts.rest(plan, result)) && complete;
+  }
+
+  /** Says what can't come back or won't work, without writing. Returns whether there is nothing. */
+  boolean reportFailures() {
+    return reportFailures(plan.refusals(), "") && plan.obstacles().isEmpty();
+  }
+
+  private boolean reportFailures(Map<String, String> failures, String advice) {
+    CommandContext context = access.context();
+    if (!failures.isEmpty()) {
+      context.note((RecoverTexts.failures(failures) + "\n" + advice).strip());
+    }
+    if (!plan.problems().isEmpty()) {
+      context.note(RecoverTexts.problems(plan));
+    }
+    if (!plan.obstacles().isEmpty()) {
+      context.note(RecoverTexts.obstacles(plan));
+    }
+    return failures.isEmpty() && plan.problems().isEmpty();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return plan.toString();
+  }
+}

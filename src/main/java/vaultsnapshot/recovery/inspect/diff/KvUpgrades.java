@@ -1,0 +1,51 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+
+/**
+ * Compares the secrets of an engine that was upgraded to KV v2 between two snapshots. Their records
+ * have nothing in common, so only their values can be compared.
+ */
+final class KvUpgrades {
+  private KvUpgrades() {}
+
+  /** Returns whether these are the two forms of one secret. */
+  static boolean isUpgrade(ItemPart one, ItemPart other) {
+    return isVersioned(one) != isVersioned(other);
+  }
+
+  static boolean isVersioned(ItemPart secret) {
+    return secret.type().form() == RecordType.Form.KV_METADATA;
+  }
+
+  /**
+   * Returns the hashes of the present values by the secrets' IDs, as {@link ItemPart#DATA} has them
+   * for KV v1.
+   *
+   * @param salts by their keys
+   */
+  static Map<String, String> hashValues(
+      OpenSnapshot snapshot, List<ItemPart> secrets, Map<String, String> salts) throws IOException {
+    Map<String, String> ids = new HashMap<>();
+    for (ItemPart secret : secrets) {
+      ids.put(secret.currentVersionKey(salts.getOrDefault(secret.saltKey(), "")), secret.id());
+    }
+    Map<String, String> hashes = new HashMap<>();
+    snapshot.scan(
+        ids.keySet(),
+        (key, content) ->
+            hashes.put(
+                ids.get(key),
+                Sha256.hex(
+                    ProtobufMessage.read(key, content.read(), version -> version.bytes(1)))));
+    return hashes;
+  }
+}

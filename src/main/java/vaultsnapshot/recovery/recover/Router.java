@@ -1,0 +1,200 @@
+package vaultsnapshot.recovery.recover;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.Route.InPause;
+import vaultsnapshot.recovery.recover.online.ApiKind;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.Namespace;
+
+/** Chooses the {@link Route} of each path. It compares no item. */
+final class Router {
+  /** What {@code diff} shows, but isn't an item of an engine. */
+  private static final Map<String, String> IMPOSSIBLE =
+      Map.of(
+          "sys/audit/",
+          "An audit device can stop the cluster, so enable it yourself. 'vault-snapshot diff' shows no options; your configuration has them.",
+          "sys/namespaces/",
+          "Only 'restore' brings back all of a namespace. To recover its secrets, transit keys, CAs and policies, first run 'bao namespace create'.",
+          "sys/raw/",
+          "It lies outside all engines, so only 'restore' can bring it back.");
+
+  private final RecoveryRequest request;
+  private final Engines snapshot;
+  private final Cluster cluster;
+
+  /** What the router asks about the running cluster. */
+  interface Cluster {
+    boolean hasNamespace(String namespace) throws IOException, InterruptedException;
+
+    /** Returns whether any engine has the old path of this one. */
+    boolean hasEngineAt(Engine engine) throws IOException, InterruptedException;
+
+    /**
+     * Returns whether the engine itself is mounted, and was moved or has data. This takes a
+     * snapshot.
+     */
+    boolean uses(Engine engine) throws IOException, InterruptedException;
+  }
+
+  Router(RecoveryRequest request, Engines snapshot, Cluster cluster) {
+    this.request = request;
+    this.snapshot = snapshot;
+    this.cluster = cluster;
+  }
+
+  /**
+   * @throws ExplainedException if the options don't fit the path
+   */
+  Route routeOf(WantedPath wanted) throws IOException, InterruptedException {
+    String namespace = snapshot.namespaceOf(wanted.path());
+    Optional<String> refusal = whyRefused(wanted, namespace);
+    if (refusal.isPresent()) {
+      return new Route.Refused(refusal.get());
+    }
+    Namespace home = snapshot.namespace(namespace).orElseThrow();
+    Optional<Engine> owner = snapshot.owning(wanted.path());
+    if (owner.isEmpty()) {
+      return new Route.Absent(
+          "%s isn't in this snapshot. Its engines and login methods are: %s"
+              .formatted(request.show(wanted.path()), String.join(", ", home.enginePaths())));
+    }
+    Engine engine = owner.get();
+    if (wanted.onlyPlace()) {
+      return new Route.Online(engine, InPause.NOTHING);
+    }
+    boolean isEngine = isEngine(wanted, engine);
+    Optional<ApiKind> kind = ApiKind.of(engine.mount());
+    if (request.version().isPresent() && (isEngine || !kind.equals(Optional.of(ApiKind.KV)))) {
+      throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
+    }
+    Optional<String> incomplete = home.whyIncomplete(engine.mount());
+    if (incomplete.isPresent() && (isEngine || wanted.isFolder())) {
+      return new Route.Absent(incomplete.get());
+    }
+    if (isEngine && request.may(Permission.WHOLE)) {
+      return asWhole(wanted, engine);
+    }
+    if (kind.isPresent() && goesThroughApi(wanted, engine, kind.get())) {
+      return new Route.Online(engine, inPause(wanted, engine, kind.get()));
+    }
+    requireOldPath(wanted);
+    if (isEngine && !isBuiltIn(engine)) {
+      Optional<Route> empty = ifEmpty(engine);
+      if (empty.isPresent()) {
+        return empty.get();
+      }
+      if (!cluster.uses(engine)) {
+        return asWhole(wanted, engine);
+      }
+    }
+    return new Route.Records(engine);
+  }
+
+  static boolean isEngine(WantedPath wanted, Engine engine) {
+    return wanted.asFolder().path().equals(engine.fullPath());
+  }
+
+  private static boolean isBuiltIn(Engine engine) {
+    return !engine.mount().hasUserData() || engine.mount().rootType().equals("token");
+  }
+
+  private Optional<String> whyRefused(WantedPath wanted, String namespace)
+      throws IOException, InterruptedException {
+    String prefix = namespace.isEmpty() ? "" : namespace + "/";
+    if (snapshot.namespace(namespace).isEmpty()) {
+      return Optional.of(
+          "Its namespace has its own unseal keys, so only 'restore' can bring it back.");
+    }
+    if (wanted.path().equals(prefix)) {
+      return Optional.of("This is a namespace. Type the paths of its engines or items.");
+    }
+    if (!wanted.target().startsWith(prefix)) {
+      throw new InvalidInputException("--to", "must be in the same namespace");
+    }
+    for (Map.Entry<String, String> impossible : IMPOSSIBLE.entrySet()) {
+      if (wanted.path().startsWith(prefix + impossible.getKey())) {
+        return Optional.of(impossible.getValue());
+      }
+    }
+    if (!namespace.equals(request.api().namespace()) && !cluster.hasNamespace(namespace)) {
+      return Optional.of("Vault doesn't have its namespace, or your token may not use it.");
+    }
+    return Optional.empty();
+  }
+
+  private boolean goesThroughApi(WantedPath wanted, Engine engine, ApiKind kind)
+      throws IOException {
+    String name =
+        isEngine(wanted, engine) ? "" : wanted.path().substring(engine.fullPath().length());
+    // The API can't replace the versions of a key.
+    if (kind == ApiKind.TRANSIT && request.oldCredentials().paths().contains(wanted)) {
+      return false;
+    }
+    // The API brings the key of a CA back only together with that CA.
+    if (kind == ApiKind.PKI && name.matches("(?s)key/.+") && !wanted.isCopy()) {
+      return StoredIssuers.isPendingKey(snapshot, engine, name.substring("key/".length()));
+    }
+    return kind.reaches(name);
+  }
+
+  private InPause inPause(WantedPath wanted, Engine engine, ApiKind kind) {
+    if (wanted.isCopy()) {
+      return InPause.NOTHING;
+    }
+    boolean mayBeWhole =
+        isEngine(wanted, engine) && !request.selection().excludesPartOf(engine.fullPath());
+    return switch (kind) {
+      case KV -> mayBeWhole ? InPause.WHOLE : InPause.NOTHING;
+      case TRANSIT, PKI -> mayBeWhole ? InPause.WHOLE_OR_RECORDS : InPause.RECORDS;
+      case IDENTITY -> InPause.RECORDS;
+      // Only a folder can have settings that the API doesn't reach.
+      case SYSTEM ->
+          wanted.isFolder() || isEngine(wanted, engine) ? InPause.RECORDS : InPause.NOTHING;
+    };
+  }
+
+  private Route asWhole(WantedPath wanted, Engine engine) throws IOException, InterruptedException {
+    requireOldPath(wanted);
+    if (isBuiltIn(engine)) {
+      throw new ExplainedException(
+          "Only 'restore' can replace all of %s. To recover its items, omit --whole."
+              .formatted(engine.mount().path()));
+    }
+    if (request.selection().excludesPartOf(engine.fullPath())) {
+      throw new ExplainedException(
+          "%s can only come back as a whole, so omit --exclude."
+              .formatted(Printable.line(request.show(engine.fullPath()))));
+    }
+    return ifEmpty(engine).orElse(new Route.WholeEngine(engine));
+  }
+
+  /** Backups go on after the mistake, so an older snapshot has the data. */
+  private Optional<Route> ifEmpty(Engine engine) throws IOException, InterruptedException {
+    if (request.may(Permission.PREFER_ORIGINALS)
+        || !cluster.hasEngineAt(engine)
+        || !snapshot.home(engine).isEmpty(engine.mount())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Route.Absent(
+            "%s is empty in this snapshot."
+                .formatted(Printable.line(request.show(engine.fullPath())))));
+  }
+
+  private void requireOldPath(WantedPath wanted) throws ExplainedException {
+    if (wanted.isCopy()) {
+      throw new ExplainedException(
+          "%s can only come back at its old path, and has no versions. Omit --to and --secret-version."
+              .formatted(Printable.line(request.show(wanted.path()))));
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package vaultsnapshot.recovery.recover.online;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+
+/** Finds out without any key whether Vault itself still has the wanted version of a secret. */
+public final class KvAdvice {
+  private KvAdvice() {}
+
+  /**
+   * Returns how to bring back a single secret's value at {@code time} with {@code vault}, if the
+   * request is one for that.
+   */
+  public static Optional<String> find(RecoveryRequest request, Instant time)
+      throws IOException, InterruptedException {
+    List<WantedPath> paths = request.selection().paths();
+    WantedPath wanted = paths.getFirst();
+    if (request.may(RecoveryRequest.Permission.WHOLE)
+        || request.overwrite()
+        || paths.size() > 1
+        || wanted.isFolder()
+        || wanted.isCopy()) {
+      return Optional.empty();
+    }
+    String path = request.show(wanted.path());
+    Optional<LiveEngine> engine = LiveEngine.find(request.api(), path);
+    if (engine.isEmpty() || !engine.get().isVersioned() || !path.startsWith(engine.get().path())) {
+      return Optional.empty();
+    }
+    String name = path.substring(engine.get().path().length());
+    return new LiveSecret(engine.get(), name, engine.get().readConfig())
+        .adviceFor(time, request.version());
+  }
+}

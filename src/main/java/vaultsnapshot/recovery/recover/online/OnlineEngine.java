@@ -1,0 +1,101 @@
+package vaultsnapshot.recovery.recover.online;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Predicate;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.Namespace;
+
+/**
+ * An engine of a snapshot, the live engine that gets its items, and which of them the user wants.
+ */
+final class OnlineEngine {
+  final RecoveryRequest request;
+  final Engines snapshot;
+  final Engine engine;
+  final LiveEngine live;
+  private final Selection selection;
+  private final Predicate<String> search;
+
+  /**
+   * @param selection has only paths in this engine
+   * @param search learns the complete path of each item, and returns whether it is wanted
+   */
+  OnlineEngine(
+      RecoveryRequest request,
+      Engines snapshot,
+      Engine engine,
+      LiveEngine live,
+      Selection selection,
+      Predicate<String> search) {
+    this.request = request;
+    this.snapshot = snapshot;
+    this.engine = engine;
+    this.live = live;
+    this.selection = selection;
+    this.search = search;
+  }
+
+  Namespace home() {
+    return snapshot.home(engine);
+  }
+
+  Products products() throws IOException, InterruptedException {
+    return new Products(home().isOfOpenBao(), live.api().isOpenBao());
+  }
+
+  /** Returns the typed paths below the engine. The engine itself is an empty text. */
+  List<String> typedNames() {
+    return selection.paths().stream()
+        .map(path -> path.path().substring(engine.fullPath().length()))
+        .toList();
+  }
+
+  /** Returns whether a typed path is in a folder, or contains it. */
+  boolean touches(String folder) {
+    return typedNames().stream()
+        .anyMatch(name -> name.startsWith(folder) || folder.startsWith(name));
+  }
+
+  /** Notes that the snapshot has an item, and returns whether to read it. */
+  boolean wants(String name) {
+    return search.test(engine.fullPath() + name);
+  }
+
+  /** Returns whether this run tries to bring an item back, in any way. */
+  boolean selects(String name) {
+    return request.selection().contains(engine.fullPath() + name);
+  }
+
+  boolean excludes(String name) {
+    return selection.excludes(engine.fullPath() + name);
+  }
+
+  boolean isNamed(String name) {
+    return selection.names(engine.fullPath() + name);
+  }
+
+  /** Returns whether the items go to another path than their own. */
+  boolean isCopy() {
+    return selection.paths().stream().anyMatch(WantedPath::isCopy);
+  }
+
+  /** Returns where an item goes, below the live engine. */
+  String targetOf(String name) {
+    String path = engine.fullPath() + name;
+    List<WantedPath> wanted = selection.pathsOf(path);
+    if (wanted.isEmpty() || !wanted.getFirst().isCopy()) {
+      return name;
+    }
+    return wanted.getFirst().targetOf(path).substring(live.fullPath().length());
+  }
+
+  /** Returns an item's path in the snapshot as the user types it. */
+  String show(String name) {
+    return request.show(engine.fullPath() + name);
+  }
+}

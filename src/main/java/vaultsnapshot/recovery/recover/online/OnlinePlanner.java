@@ -1,0 +1,355 @@
+package vaultsnapshot.recovery.recover.online;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.recover.plan.Decisions;
+import vaultsnapshot.recovery.recover.plan.ItemSource;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.recover.plan.Matches;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.Mount;
+
+/**
+ * Plans the items that come back through the API. For each engine, it finds the live engine that
+ * gets them, reads the wanted ones from the snapshot, and compares each with the cluster.
+ */
+public final class OnlinePlanner {
+  private static final int MAX_SHOWN = 20;
+
+  private final RecoveryRequest request;
+  private final Engines snapshot;
+  private final LiveEngines liveEngines;
+  private final Decisions decisions;
+  private final Matches matches;
+  private final Predicate<String> isInPause;
+
+  private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
+  private final Map<String, LiveEngine> engines = new TreeMap<>();
+  private final Set<String> successors = new TreeSet<>();
+  private final Map<String, String> losses = new TreeMap<>();
+  private final Set<String> uncompared = new TreeSet<>();
+  private final Set<String> deleted = new TreeSet<>();
+  private final List<ItemSource> sources = new ArrayList<>();
+
+  /**
+   * @param isInPause whether the planner of the pause has already compared the item at a path
+   */
+  public OnlinePlanner(
+      RecoveryRequest request,
+      Engines snapshot,
+      LiveEngines liveEngines,
+      Decisions decisions,
+      Matches matches,
+      Predicate<String> isInPause) {
+    this.request = request;
+    this.snapshot = snapshot;
+    this.liveEngines = liveEngines;
+    this.decisions = decisions;
+    this.matches = matches;
+    this.isInPause = isInPause;
+  }
+
+  /**
+   * Plans all wanted paths of one engine.
+   *
+   * @return why the snapshot has nothing at some of them
+   */
+  public Map<WantedPath, String> plan(Engine engine, List<WantedPath> typed)
+      throws IOException, InterruptedException {
+    LiveEngine live = destination(engine, typed.getFirst());
+    if (!live.accepts(engine.mount())) {
+      throw new ExplainedException(
+          "%s was in %s, but %s is %s now. Nothing was changed. With --to, choose an engine of the same type. Or disable this one, which deletes its data."
+              .formatted(
+                  request.show(typed.getFirst().path()),
+                  engine.mount().kind(),
+                  request.show(live.fullPath()),
+                  live.kind()));
+    }
+    List<WantedPath> paths = typed.stream().map(path -> withTargetIn(live, path)).toList();
+    Map<WantedPath, String> absent = new EngineSearch(engine, live, paths).run();
+    // As for 'vault kv get', a blank or a slash at the end counts only if the snapshot has such a
+    // path.
+    Map<WantedPath, WantedPath> stripped = new LinkedHashMap<>();
+    for (WantedPath path : absent.keySet()) {
+      if (!path.equals(path.stripped()) && path.stripped().path().startsWith(engine.fullPath())) {
+        stripped.put(path, withTargetIn(live, path.stripped()));
+      }
+    }
+    List<WantedPath> retried =
+        stripped.values().stream().filter(path -> !matches.isFound(path)).toList();
+    if (!retried.isEmpty()) {
+      new EngineSearch(engine, live, retried).compareAll();
+    }
+    absent
+        .keySet()
+        .removeIf(path -> stripped.containsKey(path) && matches.isFound(stripped.get(path)));
+    return absent;
+  }
+
+  /** Plans to move an engine back to its old path. Returns false if it wasn't moved. */
+  public boolean planMove(Engine engine) throws IOException, InterruptedException {
+    Optional<LiveEngine> live = liveEngines.find(engine);
+    if (live.isEmpty() || live.get().fullPath().equals(engine.fullPath())) {
+      return false;
+    }
+    MovedEngine moved = new MovedEngine(request, engine);
+    decisions.compare(engine.fullPath(), moved::compare, false);
+    sources.add(
+        new ItemSource(
+            ItemSource.Turn.MOVES, action -> action.run(engine.fullPath(), moved::compare)));
+    return true;
+  }
+
+  /** The value of {@code --to} can be an engine without its slash. */
+  private static WantedPath withTargetIn(LiveEngine live, WantedPath path) {
+    return path.isCopy() && live.fullPath().equals(path.target() + "/")
+        ? WantedPath.of(path.path(), Optional.of(live.fullPath()))
+        : path;
+  }
+
+  /** Returns the engine that gets the items. It may have to be enabled again. */
+  private LiveEngine destination(Engine engine, WantedPath first)
+      throws IOException, InterruptedException {
+    DataApi api = request.api().in(engine.namespace());
+    Mount mount = engine.mount();
+    if (!mount.hasUserData()) {
+      // Every cluster has it, also if the token may use only a part of it.
+      if (!first.target().startsWith(engine.fullPath())) {
+        throw new InvalidInputException(
+            "--to", "must begin with " + request.show(engine.fullPath()));
+      }
+      return new LiveEngine(api, mount.path(), mount.description(), true);
+    }
+    if (!first.isCopy()) {
+      return liveEngines
+          .findOrSuccessor(engine)
+          .orElse(new LiveEngine(api, mount.path(), mount.description(), false));
+    }
+    String target = first.target().substring(engine.namespacePrefix().length());
+    Optional<LiveEngine> live = LiveEngine.find(api, target);
+    if (live.isPresent()) {
+      return live.get();
+    }
+    if (first.path().equals(engine.fullPath())) {
+      return new LiveEngine(api, target, mount.description(), false);
+    }
+    throw new ExplainedException(
+        "Vault has no secrets engine for %s. Enable one, or choose another path with --to."
+            .formatted(target));
+  }
+
+  public OnlinePlan build() {
+    missingEngines.keySet().removeIf(engine -> !decisions.writesIn(engine));
+    Map<String, String> shownLosses = new TreeMap<>();
+    losses.forEach((engine, lost) -> {
+      if (decisions.writesIn(engine)) {
+        shownLosses.put(request.show(engine), lost);
+      }
+    });
+    return new OnlinePlan(
+        List.copyOf(missingEngines.values()),
+        List.copyOf(engines.values()),
+        successors.stream().filter(decisions::writesIn).map(request::show).toList(),
+        shownLosses,
+        uncompared.stream().map(request::show).toList(),
+        deleted.stream().map(request::show).toList(),
+        sources.stream().sorted(Comparator.comparing(ItemSource::turn)).toList());
+  }
+
+  /** Reads the items of one engine once, however many paths name them. */
+  private final class EngineSearch {
+    private final Engine engine;
+    private final LiveEngine live;
+    private final ApiKind kind;
+    private final Selection selection;
+    private final OnlineEngine source;
+    private final ApiItems items;
+
+    /** Some items that the user didn't ask for, as examples. */
+    private final Set<String> others = new TreeSet<>();
+
+    EngineSearch(Engine engine, LiveEngine live, List<WantedPath> paths)
+        throws IOException, InterruptedException {
+      this.engine = engine;
+      this.live = live;
+      this.kind = ApiKind.of(engine.mount()).orElseThrow();
+      this.selection = request.selection().with(paths);
+      this.source = new OnlineEngine(request, snapshot, engine, live, selection, this::wants);
+      this.items = kind.itemsOf(source);
+    }
+
+    private boolean wants(String path) {
+      boolean isWanted = matches.wants(selection, path);
+      if (!isWanted && others.size() < MAX_SHOWN) {
+        others.add(request.show(path));
+      }
+      if (isWanted && isInPause.test(path)) {
+        matches.markFound(selection, path);
+        return false;
+      }
+      return isWanted;
+    }
+
+    Map<WantedPath, String> run() throws IOException, InterruptedException {
+      compareAll();
+      List<WantedPath> absent =
+          selection.paths().stream().filter(path -> !matches.isFound(path)).toList();
+      Map<String, String> reasons =
+          items.explainAbsence(absent.stream().map(this::nameOf).toList());
+      Map<WantedPath, String> explained = new LinkedHashMap<>();
+      for (WantedPath path : absent) {
+        String reason = reasons.get(nameOf(path));
+        explained.put(path, reason != null ? reason : explainAbsence(path));
+      }
+      return explained;
+    }
+
+    private String nameOf(WantedPath path) {
+      return path.path().substring(engine.fullPath().length());
+    }
+
+    private String explainAbsence(WantedPath path) throws ExplainedException {
+      String shown = request.show(path.path());
+      if (matches.isFolder(path)) {
+        throw new ExplainedException(
+            "This is a folder. To recover all of it, type " + Printable.shellWord(shown + "/"));
+      }
+      return "%s isn't in this snapshot. %s"
+          .formatted(
+              shown,
+              others.isEmpty()
+                  ? "Its engine is empty."
+                  : "The snapshot has: " + Printable.line(String.join(", ", others)));
+    }
+
+    void compareAll() throws IOException, InterruptedException {
+      readItems(
+          item -> matches.markFound(selection, engine.fullPath() + item.name()), this::compare);
+      items.deleted().forEach(name -> deleted.add(engine.fullPath() + name));
+      List<Item> settings = wantedSettings();
+      if (selection.paths().stream().noneMatch(matches::isFound)) {
+        return;
+      }
+      for (Item item : settings) {
+        compare(item);
+      }
+      noteEngine();
+      sources.add(
+          new ItemSource(
+              kind == ApiKind.SYSTEM ? ItemSource.Turn.SYSTEM : ItemSource.Turn.ENGINES,
+              action -> {
+                for (Item item : settings) {
+                  run(action, item);
+                }
+                readItems(_ -> {}, item -> run(action, item));
+              }));
+    }
+
+    /**
+     * @param first runs on this thread
+     * @param then runs for several items at a time, unless they need each other
+     */
+    private void readItems(Consumer<Item> first, Receiver<Item> then)
+        throws IOException, InterruptedException {
+      ParallelCalls.run(calls ->
+          items.read(item -> {
+            first.accept(item);
+            if (items.areOrdered()) {
+              then.accept(item);
+            } else {
+              calls.add(() -> then.accept(item));
+            }
+          }));
+    }
+
+    /** An engine that is enabled again gets its settings, also if only one secret is wanted. */
+    private List<Item> wantedSettings() throws IOException, InterruptedException {
+      List<Item> wanted = new ArrayList<>();
+      boolean isWholeEngine = source.typedNames().contains("") && source.targetOf("").isEmpty();
+      if (engine.mount().hasUserData() && (isWholeEngine || !live.exists())) {
+        wanted.add(MountSettings.ofEngine(engine.mount(), live));
+      }
+      for (Item item : items.settings()) {
+        String path = engine.fullPath() + item.name();
+        boolean isWanted = matches.wants(selection, path) && !isInPause.test(path);
+        if (isWanted) {
+          // An engine that has nothing but settings counts as empty.
+          selection.pathsOf(path).stream()
+              .filter(typed -> !nameOf(typed).isEmpty())
+              .forEach(matches::markFound);
+        }
+        if (source.targetOf(item.name()).equals(item.name())
+            && (isWanted || (!live.exists() && !selection.excludes(path)))) {
+          wanted.add(item);
+        }
+      }
+      return wanted;
+    }
+
+    private String pathOf(Item item) {
+      return live.fullPath() + source.targetOf(item.name()) + item.suffix();
+    }
+
+    private void compare(Item item) throws IOException, InterruptedException {
+      boolean isNamed = source.isNamed(item.name()) && item.suffix().isEmpty();
+      if (live.exists()) {
+        run((path, compare) -> decisions.compare(path, compare, isNamed), item);
+      } else {
+        decisions.compare(
+            pathOf(item), () -> LiveComparison.of(item.inNewEngine().read()), isNamed);
+      }
+    }
+
+    private void run(ItemSource.Action action, Item item) throws IOException, InterruptedException {
+      action.run(pathOf(item), () -> item.comparer().compare(source.targetOf(item.name())));
+    }
+
+    private void noteEngine() throws IOException {
+      boolean isItself = live.uuid().equals(engine.uuid()) && live.exists();
+      if (!live.exists()) {
+        missingEngines.put(
+            live.fullPath(),
+            new MissingEngine(live, engine.mount(), request.show(live.fullPath())));
+      } else if (engine.mount().hasUserData()) {
+        engines.put(live.fullPath(), live);
+      }
+      boolean isSuccessor = live.exists() && !isItself && live.fullPath().equals(engine.fullPath());
+      if (isSuccessor) {
+        successors.add(live.fullPath());
+      }
+      if ((isSuccessor || !live.exists()) && !items.lostWithEngine().isEmpty()) {
+        losses.put(live.fullPath(), items.lostWithEngine());
+      }
+      if (kind != ApiKind.KV && selection.paths().stream().anyMatch(WantedPath::isFolder)) {
+        Set<String> skipped =
+            UncomparedItems.find(
+                snapshot,
+                engine,
+                kind,
+                path -> matches.wants(selection, path) && !isInPause.test(path));
+        uncompared.addAll(live.exists() && !isSuccessor ? skipped : Set.of());
+      }
+    }
+  }
+}

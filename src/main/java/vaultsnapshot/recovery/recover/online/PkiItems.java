@@ -1,0 +1,143 @@
+package vaultsnapshot.recovery.recover.online;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.recover.plan.PkiAddresses;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+
+/** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
+final class PkiItems implements ApiItems {
+  private static final Pattern RECORDS =
+      Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
+
+  /** The names of settings in the API and in the storage. */
+  private static final Map<String, String> SETTINGS =
+      Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "config/urls", "urls");
+
+  private final Map<String, JsonObject> records;
+  private final LiveEngine live;
+  private final Predicate<String> wants;
+  private final CertificateAuthorities authorities;
+  private final PkiRoles roles;
+
+  /**
+   * @param records those of the snapshot that match {@link #RECORDS}
+   * @param wants is {@link OnlineEngine#wants}
+   * @param selects is {@link OnlineEngine#selects}
+   * @param shownEngine the engine's path in the snapshot, as the user types it
+   */
+  PkiItems(
+      Map<String, JsonObject> records,
+      LiveEngine live,
+      Products products,
+      Predicate<String> wants,
+      Predicate<String> selects,
+      String shownEngine)
+      throws IOException, InterruptedException {
+    this.records = records;
+    this.live = live;
+    this.wants = wants;
+    this.authorities = new CertificateAuthorities(records, live, products, selects, shownEngine);
+    this.roles = new PkiRoles(live, products, authorities);
+  }
+
+  static PkiItems of(OnlineEngine source) throws IOException, InterruptedException {
+    String typed = source.typedNames().getFirst();
+    if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
+      throw new ExplainedException(
+          "A CA or its key keeps its name. With --to, change only the engine.");
+    }
+    return new PkiItems(
+        source.home().entries(source.engine.mount(), RECORDS),
+        source.live,
+        source.products(),
+        source::wants,
+        source::selects,
+        source.show(""));
+  }
+
+  /** Returns the records in a folder, by the rest of their names. */
+  static Map<String, JsonObject> inFolder(Map<String, JsonObject> records, String folder) {
+    Map<String, JsonObject> found = new TreeMap<>();
+    records.forEach((name, record) -> {
+      if (name.startsWith(folder)) {
+        found.put(name.substring(folder.length()), record);
+      }
+    });
+    return found;
+  }
+
+  @Override
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    List<Item> items = new ArrayList<>(authorities.read());
+    inFolder(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
+    for (Item item : items) {
+      if (wants.test(item.name())) {
+        receiver.accept(item);
+      }
+    }
+  }
+
+  @Override
+  public boolean areOrdered() {
+    return true;
+  }
+
+  @Override
+  public List<Item> settings() {
+    List<Item> items = new ArrayList<>();
+    for (Map.Entry<String, String> names : new TreeMap<>(SETTINGS).entrySet()) {
+      JsonObject wanted = records.getOrDefault(names.getValue(), Json.of()).deepCopy();
+      // Vault stores unset addresses as empty texts, but doesn't accept those.
+      wanted.asMap().values().removeIf(new JsonPrimitive("")::equals);
+      // The server computes this field.
+      wanted.remove("version");
+      JsonObject defaults = ItemTable.find("pki", names.getValue()).fields().defaults();
+      Item item =
+          new JsonItem(wanted, Fields.ofApi().withDefaults(defaults))
+              .asSettings(names.getKey(), live);
+      items.add(names.getKey().equals(PkiAddresses.NAME) ? keepingAddresses(item, wanted) : item);
+    }
+    return items;
+  }
+
+  /** Leaves the addresses that the API can't unset, and says so. */
+  private Item keepingAddresses(Item item, JsonObject wanted) {
+    return new Item(
+        item.name(),
+        target -> {
+          JsonObject present = live.read(target).orElse(Json.of());
+          JsonObject possible = wanted.deepCopy();
+          List<String> problems = new ArrayList<>();
+          for (String field : PkiAddresses.toUnset(wanted, present)) {
+            possible.add(field, present.get(field));
+            problems.add(
+                "Vault's API can't unset %s. With --exact, a pause does it.".formatted(field));
+          }
+          LiveComparison comparison =
+              new JsonItem(possible, Fields.ofApi())
+                  .asSettings(item.name(), live)
+                  .comparer()
+                  .compare(target);
+          return comparison.with(comparison.difference().failing(problems));
+        },
+        item.inNewEngine());
+  }
+
+  @Override
+  public String lostWithEngine() {
+    return "its list of revoked certificates, so these are valid again. Its issued certificates, the IDs of CAs, and settings for ACME and tidying are missing too";
+  }
+}

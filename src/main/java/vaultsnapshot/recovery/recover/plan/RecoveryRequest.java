@@ -1,0 +1,73 @@
+package vaultsnapshot.recovery.recover.plan;
+
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.DataApi;
+
+/**
+ * What a user wants to recover.
+ *
+ * @param api reaches the cluster. Its namespace is the one in which the user types paths
+ * @param oldCredentials the items whose credentials go back too
+ * @param version a version of a single secret, instead of the newest
+ */
+public record RecoveryRequest(
+    DataApi api,
+    Selection selection,
+    Selection oldCredentials,
+    Optional<Long> version,
+    Set<Permission> permissions) {
+
+  /** What the user allows. */
+  public enum Permission {
+    /** Replace values that Vault would lose. */
+    OVERWRITE,
+    /** Bring engines back as a whole, also if the API could write their data. */
+    WHOLE,
+    /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
+    EXACT,
+    /** Let what was created again give way to the original, with the original's credentials. */
+    PREFER_ORIGINALS
+  }
+
+  public boolean may(Permission permission) {
+    return permissions.contains(permission);
+  }
+
+  public boolean overwrite() {
+    return may(Permission.OVERWRITE);
+  }
+
+  public RecoveryRequest with(Selection other) {
+    return new RecoveryRequest(api, other, oldCredentials, version, permissions);
+  }
+
+  public RecoveryRequest with(Permission added) {
+    Set<Permission> all = EnumSet.of(added);
+    all.addAll(permissions);
+    return new RecoveryRequest(api, selection, oldCredentials, version, all);
+  }
+
+  /** Returns whether an item gets the credentials that it had in the snapshot. */
+  public boolean wantsOldCredentials(String item, boolean isCreatedAgain) {
+    return oldCredentials.contains(item) || (isCreatedAgain && may(Permission.PREFER_ORIGINALS));
+  }
+
+  /**
+   * Returns a complete path as the user types it. Outside their namespace, it has a slash in front.
+   */
+  public String show(String path) {
+    String base = api.namespace().isEmpty() ? "" : api.namespace() + "/";
+    return path.startsWith(base) ? path.substring(base.length()) : "/" + path;
+  }
+
+  /** Fails if Vault doesn't answer at all, so that thousands of requests needn't time out. */
+  public void stopInOutage(ExplainedException failure) throws IOException, InterruptedException {
+    if (failure.canRetry()) {
+      api.read("auth/token/lookup-self");
+    }
+  }
+}

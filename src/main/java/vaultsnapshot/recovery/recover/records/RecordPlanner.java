@@ -1,0 +1,379 @@
+package vaultsnapshot.recovery.recover.records;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.paused.MergedItem;
+import vaultsnapshot.recovery.recover.plan.Decisions;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.PkiAddresses;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.TransitSettings;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.recover.references.ReferenceChange;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * Compares the items at some paths as their stored records. It reads each snapshot once, however
+ * many paths and engines there are. Entities and groups share their records, so they have a planner
+ * of their own.
+ */
+final class RecordPlanner {
+  /** The end of the name of what gives way to an original. */
+  static final String REPLACED = "-replaced";
+
+  private static final String ONLY_WHOLE = "Recover the whole engine, or use 'restore'.";
+
+  private final PausePlanner pause;
+  private final RecoveryRequest request;
+  private final Decisions decisions;
+  private final Selection selection;
+  private final RecordNames names;
+
+  /** The engines to search, by their folders. */
+  private final Map<String, Engine> engines = new HashMap<>();
+
+  private final Map<String, StoredItem> old = new LinkedHashMap<>();
+  private final Map<String, StoredItem> now = new LinkedHashMap<>();
+
+  /** The present items that are stored by their IDs, by their names and by their keys. */
+  private final Map<String, StoredItem> rivals = new HashMap<>();
+
+  /** What the cluster has at the keys of the old records. */
+  private final Map<String, byte[]> presentRecords = new HashMap<>();
+
+  private final CaRecords cas = new CaRecords(old, now);
+
+  /**
+   * @param paths each with its engine
+   */
+  RecordPlanner(PausePlanner pause, Map<WantedPath, Engine> paths) throws IOException {
+    this.pause = pause;
+    this.request = pause.request;
+    this.decisions = pause.decisions;
+    this.selection = request.selection().with(paths.keySet());
+    this.names = pause.names();
+    Set<String> folders = new HashSet<>();
+    paths.values().forEach(engine -> folders.addAll(pause.snapshot.storesOf(engine)));
+    for (Engine engine : pause.snapshot.all()) {
+      if (folders.contains(pause.snapshot.folderOf(engine))) {
+        engines.put(pause.snapshot.folderOf(engine), engine);
+      }
+    }
+  }
+
+  /**
+   * Plans all items. The cluster is only read if the snapshot has any.
+   *
+   * @param settings those of the paths that name settings, which exist also without a record
+   */
+  void planAll(Set<String> settings) throws IOException, InterruptedException {
+    List<StoredItem> wanted = readOld();
+    for (WantedPath folder : selection.paths()) {
+      if (folder.isFolder()
+          && pause.matches.isFound(folder)
+          && wanted.stream()
+              .noneMatch(item -> item.path().startsWith(folder.path()) && canGoBack(item))) {
+        decisions.refuse(folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
+      }
+    }
+    // A salt is refused whatever the cluster has.
+    List<StoredItem> compared = new ArrayList<>();
+    for (StoredItem item : wanted) {
+      if (!canGoBack(item) && selection.names(item.path())) {
+        refuseFixed(item);
+      } else {
+        compared.add(item);
+      }
+    }
+    if (compared.stream().anyMatch(this::canGoBack) || !settings.isEmpty()) {
+      readPresent();
+      plan(compared);
+    }
+    for (String path : settings) {
+      pause.matches.markFound(selection, path);
+      if (!pause.hasCompared(path)) {
+        pause.add(path, Difference.SAME, true, ReferenceChange.NONE, false);
+      }
+    }
+  }
+
+  /**
+   * Plans only the items that Vault's API can't bring back exactly, and leaves the others to it.
+   */
+  void planWhereApiIsNotExact() throws IOException, InterruptedException {
+    List<StoredItem> wanted = readOld();
+    readPresent();
+    // The roles and settings of a PKI engine name its CAs, so they take the same way.
+    Set<Engine> withCas = new HashSet<>();
+    for (StoredItem item : wanted) {
+      if (CaRecords.materialOf(item).isPresent() && !now.containsKey(item.id())) {
+        withCas.add(engineOf(item));
+      }
+    }
+    plan(
+        wanted.stream()
+            .filter(item -> !hasApi(item) || withCas.contains(engineOf(item)) || needsRecords(item))
+            .toList());
+  }
+
+  private boolean hasApi(StoredItem item) {
+    return pause.isWritableByApi.test(engineOf(item), item.source());
+  }
+
+  private boolean needsRecords(StoredItem item) {
+    StoredItem present = now.get(item.id());
+    if (present == null || present.main().isEmpty()) {
+      return false;
+    }
+    if (!item.source().isTransitKey()) {
+      return setsAddresses(present, item.fields());
+    }
+    return isCreatedAgain(item, present)
+        ? request.wantsOldCredentials(item.path(), true)
+        : !TransitSettings.toSwitchOff(item.fields(), present.fields()).isEmpty();
+  }
+
+  private static boolean setsAddresses(StoredItem present, JsonObject old) {
+    return present.source().name().equals(PkiAddresses.NAME)
+        && !PkiAddresses.toUnset(old, present.fields()).isEmpty();
+  }
+
+  /** Returns the wanted items of the older snapshot that nothing has compared yet. */
+  private List<StoredItem> readOld() throws IOException {
+    old.putAll(
+        StoredItem.find(
+            pause.snapshot.snapshot(),
+            names,
+            engines.keySet(),
+            (path, name) -> isWanted(path, name) || CaRecords.isNeeded(name)));
+    old.values().removeIf(item -> item.main().isEmpty());
+    List<StoredItem> wanted = new ArrayList<>();
+    for (StoredItem item : old.values()) {
+      if (isWanted(item.path(), item.source())) {
+        pause.matches.markFound(selection, item.path());
+        if (!pause.hasCompared(item.path())) {
+          wanted.add(item);
+        }
+      }
+    }
+    return wanted;
+  }
+
+  private boolean isWanted(String path, RecordName name) {
+    return pause.matches.wants(selection, path)
+        && (!name.type().isOnlyByName() || selection.names(path));
+  }
+
+  private void readPresent() throws IOException, InterruptedException {
+    OpenSnapshot present = pause.present().snapshot();
+    Set<String> keys = new HashSet<>();
+    old.values().forEach(item -> keys.addAll(item.records().keySet()));
+    presentRecords.putAll(present.getAll(keys));
+    now.putAll(
+        StoredItem.find(
+            present,
+            names,
+            engines.keySet(),
+            (path, name) ->
+                keys.contains(name.key())
+                    || selection.contains(path)
+                    || name.type().form().isStoredById()
+                    || CaRecords.isNeeded(name)
+                    || (name.type().isKey() && path.contains(REPLACED))));
+    for (StoredItem item : now.values()) {
+      if (item.main().isPresent() && item.source().type().form().isStoredById()) {
+        rivals.put(item.main().get().nameKey(), item);
+        CaRecords.materialOf(item).ifPresent(material -> rivals.put(material, item));
+      }
+    }
+  }
+
+  private void plan(List<StoredItem> wanted) throws IOException, InterruptedException {
+    Set<String> broughtAlong = new HashSet<>();
+    Map<String, StoredItem> items = new LinkedHashMap<>();
+    for (StoredItem item : wanted) {
+      items.put(item.id(), item);
+      for (StoredItem needed : cas.neededBy(item)) {
+        if (!selection.excludes(needed.path()) && !pause.hasCompared(needed.path())) {
+          items.put(needed.id(), needed);
+          broughtAlong.add(needed.id());
+        }
+      }
+    }
+    for (StoredItem item : items.values()) {
+      if (canGoBack(item)) {
+        plan(item, broughtAlong.contains(item.id()));
+      } else if (item.records().keySet().stream()
+          .anyMatch(key -> !Arrays.equals(item.records().get(key), presentRecords.get(key)))) {
+        // In a folder, salts and the like count only if they differ, as in 'diff'.
+        refuseFixed(item);
+      }
+    }
+    for (StoredItem item : now.values()) {
+      boolean wasUnset =
+          item.main().isPresent() && item.isSettings() && !old.containsKey(item.id());
+      if (wasUnset
+          && (!hasApi(item) || setsAddresses(item, Json.of()))
+          && isWanted(item.path(), item.source())
+          && !pause.hasCompared(item.path())) {
+        planDefaults(item);
+      }
+    }
+  }
+
+  private boolean canGoBack(StoredItem item) {
+    return names.canGoBack(item.source());
+  }
+
+  private void refuseFixed(StoredItem item) {
+    pause.refuse(
+        item.path(),
+        "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
+            + ONLY_WHOLE);
+  }
+
+  private Engine engineOf(StoredItem item) {
+    return Objects.requireNonNull(engines.get(item.source().folder()));
+  }
+
+  private static boolean isCreatedAgain(StoredItem item, StoredItem present) {
+    return present.main().isPresent()
+        && ItemComparison.forward(item.main().orElseThrow(), present.main().get()).isCreatedAgain();
+  }
+
+  /** Plans settings that had their defaults in the older snapshot. */
+  private void planDefaults(StoredItem present) throws IOException, InterruptedException {
+    pause.matches.markFound(selection, present.path());
+    RecordComparison comparison =
+        new RecordComparison(Optional.empty(), Optional.of(present), false);
+    decide(present, comparison, comparison.difference(), List.of());
+  }
+
+  private void plan(StoredItem item, boolean isBroughtAlong)
+      throws IOException, InterruptedException {
+    Optional<StoredItem> present = Optional.ofNullable(now.get(item.id()));
+    Optional<StoredItem> namesake =
+        Optional.ofNullable(rivals.get(item.main().orElseThrow().nameKey()))
+            .filter(other -> !other.id().equals(item.id()));
+    Optional<StoredItem> imported = CaRecords.materialOf(item).map(rivals::get);
+    boolean isNameTaken = namesake.isPresent() && !namesake.equals(imported);
+    if (present.isEmpty()) {
+      present = imported.or(() -> namesake);
+    }
+    boolean isCreatedAgain = present.isPresent() && isCreatedAgain(item, present.get());
+    boolean oldCredentials = request.wantsOldCredentials(item.path(), isCreatedAgain);
+    // A key can have encrypted or signed something, so only --old-credentials of 'recover' drops
+    // one.
+    boolean keepsPresent =
+        item.source().type().isKey()
+            && present.flatMap(StoredItem::main).isPresent()
+            && imported.isEmpty()
+            && oldCredentials
+            && request.may(Permission.PREFER_ORIGINALS);
+    boolean mayTakeName =
+        namesake.equals(present)
+            && !old.containsKey(present.map(StoredItem::id).orElse(""))
+            && (keepsPresent || !item.source().type().isKey());
+    if (isNameTaken && !mayTakeName) {
+      pause.refuse(
+          item.path(),
+          "It was created again, or another one has its name now. Rename that one first.");
+      return;
+    }
+    if (present.isPresent() && CaRecords.isRevokedSince(item, present.get())) {
+      pause.refuse(item.path(), "It was revoked since, and no revocation is lifted.");
+      return;
+    }
+    RecordComparison comparison = new RecordComparison(Optional.of(item), present, oldCredentials);
+    if (keepsPresent && comparison.difference().state() != State.SAME) {
+      String path = freePath(item.path());
+      comparison.keepPresentAs(path.substring(path.lastIndexOf('/') + 1), request.show(path));
+    }
+    Difference difference = comparison.difference();
+    if (isBroughtAlong && item.isSettings()) {
+      difference = Difference.MISSING;
+    }
+    decide(
+        item,
+        comparison,
+        difference,
+        cas.chainsWith(item, request.show(item.path()), engineOf(item).uuid()));
+  }
+
+  private String freePath(String path) {
+    Set<String> taken = now.values().stream().map(StoredItem::path).collect(Collectors.toSet());
+    String free = path + REPLACED;
+    for (int number = 2; taken.contains(free); number++) {
+      free = path + REPLACED + "-" + number;
+    }
+    return free;
+  }
+
+  /**
+   * @param alongside changes of other items' records, unless those come back themselves
+   */
+  private void decide(
+      StoredItem item,
+      RecordComparison comparison,
+      Difference planned,
+      List<RecordChange> alongside)
+      throws IOException, InterruptedException {
+    String path = item.path();
+    Engine engine = engineOf(item);
+    Optional<Engine> live = pause.presentEngines().byUuid(engine.uuid());
+    if (live.isEmpty() || !live.get().namespace().equals(engine.namespace())) {
+      pause.refuse(
+          path,
+          live.isPresent()
+              ? "Its engine is in another namespace now. Move that back first."
+              : "Its engine was disabled, or the snapshot comes from another cluster. A new engine has other salts and keys. Recover all of it: vault-snapshot recover --whole "
+                  + Printable.shellWord(request.show(engine.fullPath())));
+      return;
+    }
+    if (comparison.takesFromOthers(presentRecords)) {
+      pause.refuse(path, "Another role has its role ID now. Give that one another role ID first.");
+      return;
+    }
+    Difference difference = planned;
+    if (difference.state() != State.SAME && !live.get().fullPath().equals(engine.fullPath())) {
+      difference =
+          difference.plus(
+              difference.state(),
+              List.of("its engine is at %s now".formatted(request.show(live.get().fullPath()))));
+    }
+    String shown = request.show(path);
+    MergedItem merged =
+        new MergedItem(
+            shown,
+            live.get(),
+            item.source().name(),
+            comparison.login(engine.mount()),
+            comparison.hasOldCredentials(),
+            comparison.changes(shown, engine.uuid()),
+            List.of());
+    pause.add(path, difference, selection.names(path), comparison.references(engine), hasApi(item));
+    pause.addRecords(path, merged, alongside);
+  }
+}

@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds what contains a path, without a comparison with each candidate. */
+public final class Folders {
+  private Folders() {}
+
+  /** Returns the path, and then each folder above it: {@code a/b/c}, {@code a/b/}, {@code a/}. */
+  public static List<String> upFrom(String path) {
+    List<String> all = new ArrayList<>(List.of(path));
+    int slash = path.lastIndexOf('/', path.length() - 2);
+    while (slash >= 0) {
+      all.add(path.substring(0, slash + 1));
+      slash = path.lastIndexOf('/', slash - 1);
+    }
+    return all;
+  }
+}

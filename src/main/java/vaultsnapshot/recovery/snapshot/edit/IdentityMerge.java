@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.IdentityBucket;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+
+/**
+ * Puts entities and groups into the buckets of a fresh snapshot. Logins change these records all
+ * the time, so unlike other records, they can't be computed before the pause.
+ */
+final class IdentityMerge {
+  private IdentityMerge() {}
+
+  /**
+   * Returns the new content of the buckets by their keys.
+   *
+   * @throws ExplainedException if an identity has changed since the plan, or a login has taken an
+   *     alias
+   */
+  static Map<String, byte[]> buckets(OpenSnapshot paused, List<IdentityChange> changes)
+      throws IOException {
+    Map<String, byte[]> buckets = new HashMap<>();
+    for (Map.Entry<String, List<IdentityChange>> engine :
+        changes.stream().collect(Collectors.groupingBy(IdentityChange::folder)).entrySet()) {
+      String folder = engine.getKey();
+      IdentityStore before = IdentityStore.read(paused, folder);
+      IdentityStore after = before.with(engine.getValue());
+      Set<String> duplicates = after.duplicates();
+      for (IdentityChange change : engine.getValue()) {
+        if (!change.appliesTo(before.get(change.id())) || duplicates.contains(change.id())) {
+          throw SnapshotMerge.changedSincePlan(change.item());
+        }
+      }
+      for (IdentityBucket.Kind kind : IdentityBucket.Kind.values()) {
+        Map<String, List<String>> idsByKey =
+            engine.getValue().stream()
+                .map(IdentityChange::id)
+                .filter(id ->
+                    storedIn(kind, before, id).isPresent() || storedIn(kind, after, id).isPresent())
+                .collect(Collectors.groupingBy(id -> folder + kind.nameFor(id)));
+        Map<String, byte[]> stored = paused.getAll(idsByKey.keySet());
+        for (Map.Entry<String, List<String>> ids : idsByKey.entrySet()) {
+          String key = ids.getKey();
+          IdentityBucket bucket = IdentityBucket.read(key, stored.getOrDefault(key, new byte[0]));
+          ids.getValue().forEach(id -> bucket.put(kind, id, storedIn(kind, after, id)));
+          buckets.put(key, bucket.toBytes(key.substring(folder.length())));
+        }
+      }
+    }
+    return buckets;
+  }
+
+  private static Optional<ProtobufMessage> storedIn(
+      IdentityBucket.Kind kind, IdentityStore store, String id) {
+    return store.get(id).flatMap(identity -> identity.storedIn(kind));
+  }
+}

@@ -1,0 +1,40 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import vaultsnapshot.core.text.Json;
+
+/** The settings of Raft's autopilot. They belong to no engine. */
+public final class Autopilot {
+  /** Its path below {@code sys/}. */
+  public static final String NAME = "storage/raft/autopilot/configuration";
+
+  public static final String RECORD = "core/raft/autopilot/configuration";
+
+  private Autopilot() {}
+
+  static JsonObject defaults() {
+    return Json.of(
+        "last_contact_threshold", "10s",
+        "dead_server_last_contact_threshold", "24h0m0s",
+        "max_trailing_logs", 1000,
+        "server_stabilization_time", "10s");
+  }
+
+  /** Returns the settings as the API shows them. The server stores a zero for each default. */
+  public static JsonObject settings(JsonObject stored) {
+    JsonObject settings = defaults();
+    for (String name : stored.keySet()) {
+      JsonElement value = stored.get(name);
+      if (Fields.isSet(value) && !value.equals(new JsonPrimitive("0s"))) {
+        settings.add(name, value);
+      }
+    }
+    // The API stores the switch here: 1 is on, and 2 is off.
+    if (settings.remove("cleanup_dead_servers_value") instanceof JsonPrimitive sent) {
+      settings.addProperty("cleanup_dead_servers", sent.getAsInt() == 1);
+    }
+    return settings;
+  }
+}

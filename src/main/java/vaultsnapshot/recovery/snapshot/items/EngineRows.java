@@ -1,0 +1,249 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import static java.util.Map.entry;
+import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.json;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.noise;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.row;
+import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+
+/**
+ * The rows of the {@link ItemTable} for the secrets engines that Vault and OpenBao have built in.
+ */
+final class EngineRows {
+  /** What an Azure engine or login method replaces when it rotates its own secret. */
+  static final String AZURE_ROTATION =
+      "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
+
+  private static final JsonObject KV_DEFAULTS = Json.of("delete_version_after", "0s");
+
+  private EngineRows() {}
+
+  static Map<String, List<RecordType>> all() {
+    return Map.ofEntries(
+        entry(Mount.KV_V1, List.of(row(Form.OPAQUE, ".+", "$0"))),
+        entry(Mount.KV_V2, versionedKv()),
+        entry("transit", transit()),
+        entry("pki", pki()),
+        entry("ssh", ssh()),
+        entry(
+            "totp",
+            List.of(
+                json("key/(.+)", "keys/$1")
+                    .shows("period digits skew")
+                    .withCredentials("key")
+                    .isCreatedAgainIf(Recreation.changes("key"))
+                    .holdsKey())),
+        entry("database", database()),
+        entry("ldap", ldap()),
+        entry("openldap", ldap()),
+        entry("ad", activeDirectory()),
+        entry("aws", aws()),
+        entry(
+            "alicloud",
+            List.of(
+                json("config", "$0").withCredentials("access_key secret_key"),
+                json("role/.+", "$0"))),
+        entry(
+            "azure",
+            List.of(
+                json("config", "$0")
+                    .withCredentials("client_id client_secret")
+                    .rotates(AZURE_ROTATION),
+                json("roles/.+", "$0"))),
+        entry(
+            "gcp",
+            List.of(
+                json("config", "$0").withCredentials("CredentialsRaw"),
+                // The engine creates the service account and its key, and deletes the former ones.
+                json("roleset/.+", "$0").withCredentials("AccountId TokenGen"),
+                json("static-account/.+", "$0").withCredentials("TokenGen"),
+                json("impersonated-account/.+", "$0"))),
+        entry(
+            "gcpkms",
+            List.of(json("config", "$0").withCredentials("credentials"), json("keys/.+", "$0"))),
+        entry(
+            "consul",
+            List.of(
+                json("config/access", "$0").withCredentials("token client_cert client_key"),
+                json("policy/(.+)", "roles/$1").shows("policies consul_roles"))),
+        entry(
+            "nomad",
+            List.of(
+                json("config/access", "$0").withCredentials("token client_cert client_key"),
+                settings("config/lease", "$0").showsDurations("ttl max_ttl"),
+                json("role/.+", "$0").shows("policies type global"))),
+        entry(
+            "kubernetes",
+            List.of(
+                json("config", "$0").withCredentials("service_account_jwt"),
+                json("roles/.+", "$0")
+                    .shows("allowed_kubernetes_namespaces service_account_name"))),
+        entry(
+            "mongodbatlas",
+            List.of(
+                json("config", "$0").withCredentials("public_key private_key"),
+                json("roles/.+", "$0").shows("roles"))),
+        entry(
+            "rabbitmq",
+            List.of(
+                json("config/connection", "$0").withCredentials("username password"),
+                settings("config/lease", "$0").showsDurations("ttl max_ttl"),
+                json("role/(.+)", "roles/$1"))),
+        entry(
+            "terraform",
+            List.of(
+                json("config", "$0").withCredentials("token"),
+                json("role/.+", "$0").withCredentials("token token_id"))));
+  }
+
+  private static List<RecordType> versionedKv() {
+    return List.of(
+        row(Form.KV_METADATA, "[^/]+/metadata/.+", "")
+            .shows("version oldest_version deleted_versions destroyed_versions")
+            .shows("max_versions cas_required delete_version_after")
+            .ignores("stored_versions")
+            .isCreatedAgainIf(Recreation.changes("created_time")),
+        row(Form.KV_VERSION, "[^/]+/versions/.+", "$0"),
+        row(Form.KV_SETTINGS, "[^/]+/config", "config")
+            .shows("max_versions cas_required delete_version_after")
+            .withDefaults(KV_DEFAULTS),
+        row(Form.ENGINE_KEY, "[^/]+/(salt|(archive|policy)/metadata)", "$0"),
+        noise("[^/]+/upgrading", BOOKKEEPING));
+  }
+
+  private static List<RecordType> transit() {
+    return List.of(
+        json("policy/(.+)", "keys/$1")
+            .shows("latest_version min_available_version min_decryption_version")
+            .shows("min_encryption_version deletion_allowed exportable soft_deleted")
+            .shows("allow_plaintext_backup")
+            .showsDurations("auto_rotate_period")
+            .withCredentials("keys latest_version min_available_version")
+            .rotates("archive_version archive_min_version")
+            .ignores("backup_info restore_info")
+            .isCreatedAgainIf(Recreation::ofTransitKey)
+            .holdsKey(),
+        row(Form.COMPANION, "archive/(.+)", "keys/$1"),
+        row(Form.ENGINE_KEY, "import/.*", "$0"),
+        settings("config/keys", "$0").shows("disable_upsert"),
+        settings("config/cache", "cache-config").shows("size"));
+  }
+
+  private static List<RecordType> pki() {
+    return List.of(
+        noise(
+            "(certs|cert-metadata|acme/accounts|acme/account-thumbprints|acme/validations)/.*",
+            "certificates"),
+        noise("((unified-)?(crls|delta-wal)/.*|crl|delta-crl)", "revocation lists"),
+        noise("config/(legacyMigrationBundleLog|auto-tidy-last-run)", BOOKKEEPING),
+        json("revoked/(.+)", "cert/$1").ignores("issuer_id").onlyByName(),
+        json("role/(.+)", "roles/$1")
+            .shows("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
+            .shows("allow_bare_domains allow_glob_domains key_type key_bits issuer")
+            .showsDurations("ttl_duration max_ttl_duration"),
+        json("cel/role/(.+)", "cel/roles/$1"),
+        row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
+            .shows("name revoked")
+            .ignores("id last_modified ca_chain version")
+            .holdsKey(),
+        row(Form.NAMED_JSON, "config/(key/.+)", "$1")
+            .shows("name")
+            .withCredentials("private_key")
+            .ignores("id")
+            .holdsKey(),
+        settings("urls", "config/urls"),
+        settings("config/crl", "$0")
+            .shows("expiry disable auto_rebuild")
+            .ignores("version")
+            .withDefaults(
+                Json.of(
+                    "expiry", "72h",
+                    "ocsp_expiry", "12h",
+                    "auto_rebuild_grace_period", "12h",
+                    "delta_rebuild_interval", "15m",
+                    "max_crl_entries", 100_000)),
+        settings("config/(auto-tidy|issuers|keys|cluster|acme)", "$0").shows("default enabled"));
+  }
+
+  private static List<RecordType> ssh() {
+    return List.of(
+        noise("otp/.*", "leases"),
+        noise("config/migrationLog", BOOKKEEPING),
+        row(Form.ENGINE_KEY, "salt", "$0"),
+        json("roles/.+", "$0")
+            .shows("key_type allowed_users default_user allowed_domains ttl max_ttl"),
+        json("config/ca_private_key", "config/ca")
+            .withCredentials("key")
+            .isCreatedAgainIf(Recreation.changes("key")),
+        row(Form.COMPANION, "config/ca_public_key", "config/ca"),
+        row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
+            .shows("name")
+            .withCredentials("private_key public_key")
+            .ignores("id")
+            .holdsKey(),
+        settings("config/(issuers|zeroaddress)", "$0").shows("default roles"));
+  }
+
+  private static List<RecordType> database() {
+    return List.of(
+        json("config/.+", "$0")
+            .shows("plugin_name allowed_roles password_policy")
+            .hasMap("connection_details")
+            .withCredentials("connection_details.username connection_details.password")
+            .withCredentials("connection_details.private_key"),
+        json("role/(.+)", "roles/$1")
+            .shows("db_name")
+            .showsDurations("default_ttl max_ttl")
+            .ignores("name"),
+        staticRole("static-roles/$1")
+            .shows("db_name static_account.rotation_schedule")
+            .rotates("static_account.private_key")
+            .ignores("name static_account.schedule"));
+  }
+
+  private static RecordType staticRole(String path) {
+    return json("static-role/(.+)", path)
+        .shows("static_account.username")
+        .showsDurations("static_account.rotation_period")
+        .rotates("static_account.password static_account.last_password")
+        .rotates("static_account.last_vault_rotation static_account.next_vault_rotation");
+  }
+
+  private static List<RecordType> ldap() {
+    return List.of(
+        json("config", "$0")
+            .withCredentials("LDAP.binddn LDAP.bindpass LDAP.ClientTLSCert LDAP.ClientTLSKey")
+            .rotates("LDAP.last_bind_password LDAP.last_bind_password_rotation"),
+        json("role/.+", "$0"),
+        staticRole("$0"),
+        json("library/.+", "$0"));
+  }
+
+  private static List<RecordType> activeDirectory() {
+    return List.of(
+        json("config", "$0")
+            .withCredentials(
+                "ADConf.binddn ADConf.bindpass ADConf.ClientTLSCert ADConf.ClientTLSKey")
+            .rotates("ADConf.last_bind_password ADConf.last_bind_password_rotation"),
+        json("roles/(.+)", "$0").rotates("last_vault_rotation password_last_set").owns("creds/$1"),
+        noise("creds/.+", "rotated passwords"),
+        json("library/.+", "$0"));
+  }
+
+  private static List<RecordType> aws() {
+    return List.of(
+        json("config/root", "$0").shows("region").withCredentials("access_key secret_key"),
+        settings("config/lease", "$0").showsDurations("Lease LeaseMax"),
+        json("role/(.+)", "roles/$1").shows("credential_types policy_arns role_arns iam_groups"),
+        json("static-roles/(.+)", "$0").owns("static-creds/$1"),
+        noise("static-creds/.+", "rotated passwords"));
+  }
+}

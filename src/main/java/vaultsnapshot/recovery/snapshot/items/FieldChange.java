@@ -1,0 +1,48 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * A field that differs. It has values only if {@link Fields} may show them: {@code from} and {@code
+ * to} for a single value, {@code removed} and {@code added} for a list.
+ *
+ * @param name as the API calls it
+ */
+public record FieldChange(
+    String name,
+    boolean credential,
+    Optional<String> from,
+    Optional<String> to,
+    List<String> removed,
+    List<String> added) {
+  /** Returns a change without values. */
+  public static FieldChange of(String name, boolean credential) {
+    return new FieldChange(
+        name, credential, Optional.empty(), Optional.empty(), List.of(), List.of());
+  }
+
+  FieldChange withValues(String before, String after) {
+    return new FieldChange(
+        name, credential, Optional.of(before), Optional.of(after), removed, added);
+  }
+
+  FieldChange withMembers(List<String> lost, List<String> gained) {
+    return new FieldChange(name, credential, from, to, lost, gained);
+  }
+
+  /** Returns it with names in the place of the IDs in its lists. */
+  public FieldChange naming(UnaryOperator<String> names) {
+    return withMembers(removed.stream().map(names).toList(), added.stream().map(names).toList());
+  }
+
+  /** Returns it as a line of a plan, such as {@code change token_ttl from 1m to 1h}. */
+  public String asStep() {
+    StringBuilder text = new StringBuilder("change " + name);
+    from.ifPresent(before -> text.append(" from " + before + " to " + to.orElseThrow()));
+    removed.forEach(member -> text.append(" -").append(member));
+    added.forEach(member -> text.append(" +").append(member));
+    return text.toString();
+  }
+}

@@ -1,0 +1,253 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Compares two states of an item. This is the only comparison of fields: {@code diff} and both ways
+ * of {@code recover} use it, each with the rules for its kind of item.
+ *
+ * <ul>
+ *   <li>It looks at the fields of both sides. A missing field has its default.
+ *   <li>Go stores {@code null}, {@code ""}, 0, {@code false}, {@code []} or {@code {}} for a field
+ *       that nobody has set, so these are the same.
+ *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something.
+ * </ul>
+ *
+ * <p>The rules name fields in a text with blanks. {@code a.b} is the field {@code b} in the object
+ * {@code a}.
+ */
+public final class Fields {
+  private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
+
+  /** The API's names of fields that are stored with other names. */
+  private static final Map<String, String> API_NAMES =
+      Map.of(
+          "PasswordHash", "password",
+          "Raw", "policy",
+          "allowed_domains_list", "allowed_domains",
+          "ttl_duration", "ttl",
+          "max_ttl_duration", "max_ttl",
+          "bound_iam_principal_arn_list", "bound_iam_principal_arn");
+
+  private final Set<String> shown = new LinkedHashSet<>();
+  private final Set<String> durations = new HashSet<>();
+  private final Set<String> credentials = new LinkedHashSet<>();
+  private final Set<String> ignored = new LinkedHashSet<>();
+  private final Set<String> maps = new HashSet<>();
+  private final Set<String> openedObjects = new HashSet<>();
+  private final JsonObject defaults = new JsonObject();
+  private boolean showsNumbers;
+
+  /** Returns rules for an item as the API has it. Its numbers and switches aren't secret. */
+  public static Fields ofApi() {
+    Fields fields = new Fields();
+    fields.showsNumbers = true;
+    return fields;
+  }
+
+  /** Allows to show the values of these fields. The order of a shown list doesn't count. */
+  public Fields shows(String fields) {
+    return add(shown, fields);
+  }
+
+  /** Like {@link #shows}, for numbers that are nanoseconds. */
+  Fields showsDurations(String fields) {
+    return add(durations, fields).shows(fields);
+  }
+
+  /** Names the fields that clients or other systems must match, and their counters. */
+  Fields withCredentials(String fields) {
+    return add(credentials, fields);
+  }
+
+  /** Names the fields that the server changes by itself. */
+  public Fields ignores(String fields) {
+    return add(ignored, fields);
+  }
+
+  /** Says that an object is a map, although the rules name some of its entries. */
+  Fields hasMap(String field) {
+    return add(maps, field);
+  }
+
+  /** Gives the values of missing fields, where these aren't empty. */
+  public Fields withDefaults(JsonObject values) {
+    defaults.asMap().putAll(values.asMap());
+    return this;
+  }
+
+  private Fields add(Set<String> rule, String fields) {
+    for (String field : fields.strip().split("\\s+", -1)) {
+      rule.add(field);
+      if (field.contains(".")) {
+        openedObjects.add(field.substring(0, field.indexOf('.')));
+      }
+    }
+    return this;
+  }
+
+  public Set<String> shown() {
+    return Collections.unmodifiableSet(shown);
+  }
+
+  public Set<String> credentials() {
+    return Collections.unmodifiableSet(credentials);
+  }
+
+  public Set<String> ignored() {
+    return Collections.unmodifiableSet(ignored);
+  }
+
+  public JsonObject defaults() {
+    return defaults.deepCopy();
+  }
+
+  /**
+   * Returns a stored record with a field {@code a.b} for each {@code b} of an object in the rules.
+   */
+  JsonObject flatten(JsonObject record) {
+    JsonObject flat = new JsonObject();
+    for (Map.Entry<String, JsonElement> field : record.entrySet()) {
+      if (field.getValue() instanceof JsonObject inner && openedObjects.contains(field.getKey())) {
+        inner.asMap().forEach((name, value) -> flat.add(field.getKey() + "." + name, value));
+      } else {
+        flat.add(field.getKey(), field.getValue());
+      }
+    }
+    return flat;
+  }
+
+  /** Returns the fields that differ, with their stored names. */
+  public List<String> differing(JsonObject one, JsonObject other) {
+    Set<String> fields = new LinkedHashSet<>(one.keySet());
+    fields.addAll(other.keySet());
+    fields.removeAll(ignored);
+    fields.removeIf(field -> isSame(field, valueOf(one, field), valueOf(other, field)));
+    return List.copyOf(fields);
+  }
+
+  /** Describes what differs, without any value that may be secret. */
+  public List<FieldChange> between(JsonObject from, JsonObject to) {
+    return differing(from, to).stream()
+        .map(field -> describe(field, valueOf(from, field), valueOf(to, field)))
+        .toList();
+  }
+
+  /** Returns a field's value, its default if it is missing, and JSON's null if it isn't set. */
+  public JsonElement valueOf(JsonObject item, String field) {
+    JsonElement value = item.has(field) ? item.get(field) : defaults.get(field);
+    if (value == null) {
+      return JsonNull.INSTANCE;
+    }
+    int dot = field.indexOf('.');
+    boolean isEntryOfMap = dot > 0 && maps.contains(field.substring(0, dot));
+    return isEntryOfMap || isSet(value) ? value : JsonNull.INSTANCE;
+  }
+
+  /** Returns whether a value is more than what Go stores for a field that nobody has set. */
+  public static boolean isSet(@Nullable JsonElement value) {
+    if (!(value instanceof JsonPrimitive single)) {
+      return value != null && !isEmpty(value);
+    }
+    if (single.isBoolean()) {
+      return single.getAsBoolean();
+    }
+    String text = single.getAsString();
+    return single.isNumber() ? !text.equals("0") : !text.isEmpty() && !text.equals(ZERO_TIME);
+  }
+
+  private boolean isSame(String field, JsonElement one, JsonElement other) {
+    if (shown.contains(field) && isList(one) && isList(other)) {
+      return Set.copyOf(members(one)).equals(Set.copyOf(members(other)));
+    }
+    return isSame(one, other);
+  }
+
+  /** Compares the entries of maps. Writing an item again can turn null into an empty list. */
+  public static boolean isSame(JsonElement one, JsonElement other) {
+    if (isEmpty(one) && isEmpty(other)) {
+      return true;
+    }
+    if (one instanceof JsonObject entries && other instanceof JsonObject others) {
+      return entries.keySet().equals(others.keySet())
+          && entries.keySet().stream().allMatch(key -> isSame(entries.get(key), others.get(key)));
+    }
+    return Json.isIdentical(one, other);
+  }
+
+  private static boolean isEmpty(JsonElement value) {
+    return value.isJsonNull()
+        || (value instanceof JsonArray list && list.isEmpty())
+        || (value instanceof JsonObject object && object.isEmpty());
+  }
+
+  private FieldChange describe(String field, JsonElement from, JsonElement to) {
+    FieldChange change = FieldChange.of(apiName(field), credentials.contains(field));
+    if (shown.contains(field) && isList(from) && isList(to)) {
+      return change.withMembers(only(from, to), only(to, from));
+    }
+    if (mayShow(field, from) && mayShow(field, to)) {
+      return change.withValues(text(field, from, to), text(field, to, from));
+    }
+    return change;
+  }
+
+  private boolean mayShow(String field, JsonElement value) {
+    if (value instanceof JsonPrimitive single) {
+      return shown.contains(field) || (showsNumbers && !single.isString());
+    }
+    return value.isJsonNull();
+  }
+
+  /** Returns the name by which people know a stored field. */
+  private static String apiName(String field) {
+    String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
+    return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+  }
+
+  private static boolean isList(JsonElement value) {
+    return value.isJsonNull()
+        || (value instanceof JsonArray list
+            && list.asList().stream().allMatch(JsonElement::isJsonPrimitive));
+  }
+
+  private static List<String> members(JsonElement list) {
+    if (list.isJsonNull()) {
+      return List.of();
+    }
+    return list.getAsJsonArray().asList().stream().map(JsonElement::getAsString).toList();
+  }
+
+  private static List<String> only(JsonElement list, JsonElement other) {
+    Set<String> common = Set.copyOf(members(other));
+    return members(list).stream().filter(member -> !common.contains(member)).toList();
+  }
+
+  /** An unset value is shown in the way of the other one. */
+  private String text(String field, JsonElement value, JsonElement other) {
+    if (value instanceof JsonPrimitive single) {
+      return durations.contains(field) && single.isNumber()
+          ? Duration.ofNanos(single.getAsLong()).toString().substring(2).toLowerCase(Locale.ROOT)
+          : single.getAsString();
+    }
+    JsonPrimitive example = other.getAsJsonPrimitive();
+    if (example.isBoolean()) {
+      return "false";
+    }
+    return example.isNumber() ? "0" : "none";
+  }
+}

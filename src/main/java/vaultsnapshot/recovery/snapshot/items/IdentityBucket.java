@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorInputStream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * A record with many entities, groups or local aliases. It is Vault's protobuf message {@code
+ * Bucket}: field 1 is its name, and field 2 repeats the items. Each item has an ID, and a message
+ * with its type.
+ */
+public final class IdentityBucket {
+  private static final String TYPES = "type.googleapis.com/identity.";
+
+  /** The items as they are stored, by their IDs. */
+  private final Map<String, ProtobufMessage> items = new LinkedHashMap<>();
+
+  private final List<Identity> identities = new ArrayList<>();
+
+  /** The three kinds of buckets. The server has 256 of each. */
+  public enum Kind {
+    ENTITIES("packer/buckets/", "Entity"),
+    GROUPS("packer/group/buckets/", "Group"),
+    LOCAL_ALIASES("packer/local-aliases/buckets/", "LocalAliases");
+
+    private final String folder;
+    private final String type;
+
+    Kind(String folder, String type) {
+      this.folder = folder;
+      this.type = type;
+    }
+
+    /** Returns the name of the record in which the server looks for an ID. */
+    public String nameFor(String id) {
+      try {
+        return folder + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
+      } catch (NoSuchAlgorithmException impossible) {
+        throw new IllegalStateException("Every Java platform has MD5", impossible);
+      }
+    }
+  }
+
+  private IdentityBucket() {}
+
+  /** Reads a decrypted record. No bytes are an empty bucket. */
+  public static IdentityBucket read(String key, byte[] content) throws ExplainedException {
+    IdentityBucket bucket = new IdentityBucket();
+    try {
+      for (ProtobufMessage item : ProtobufMessage.parse(decompress(content)).messages(2)) {
+        bucket.items.put(item.text(1), item);
+        bucket.identities.addAll(identitiesIn(item.message(2)));
+      }
+    } catch (IOException | RuntimeException otherForm) {
+      throw StoredJson.unknownForm(key);
+    }
+    return bucket;
+  }
+
+  private static List<Identity> identitiesIn(ProtobufMessage typed) throws IOException {
+    String type = typed.text(1).substring(typed.text(1).lastIndexOf('.') + 1);
+    ProtobufMessage message = typed.message(2);
+    return switch (type) {
+      case "Entity" -> List.of(Identity.entity(message));
+      case "Group" -> List.of(Identity.group(message));
+      case "LocalAliases" -> message.messages(1).stream().map(Identity::localAlias).toList();
+      default -> throw new IOException("Unknown type of identity");
+    };
+  }
+
+  private static byte[] decompress(byte[] content) throws IOException {
+    if (content.length == 0 || content[0] != 'S') {
+      return content;
+    }
+    try (InputStream in =
+        new FramedSnappyCompressorInputStream(
+            new ByteArrayInputStream(content, 1, content.length - 1))) {
+      return in.readAllBytes();
+    }
+  }
+
+  /** Returns what the record contained when it was read. */
+  List<Identity> identities() {
+    return identities;
+  }
+
+  /** Replaces an item, or removes it if there is no message. */
+  public void put(Kind kind, String id, Optional<ProtobufMessage> message) {
+    if (message.isEmpty()) {
+      items.remove(id);
+      return;
+    }
+    ProtobufMessage typed =
+        ProtobufMessage.empty()
+            .withTexts(1, List.of(TYPES + kind.type))
+            .withMessages(2, List.of(message.get()));
+    items.put(
+        id, ProtobufMessage.empty().withTexts(1, List.of(id)).withMessages(2, List.of(typed)));
+  }
+
+  /** Returns the record's content. The server also reads it without compression. */
+  public byte[] toBytes(String name) {
+    return ProtobufMessage.empty()
+        .withTexts(1, List.of(name))
+        .withMessages(2, items.values())
+        .toBytes();
+  }
+}

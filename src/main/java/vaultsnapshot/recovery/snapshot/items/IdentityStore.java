@@ -1,0 +1,153 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * All entities and groups of a namespace. Here, each entity has its local aliases too, which the
+ * server stores apart from it.
+ */
+public final class IdentityStore {
+  private final Map<String, Identity> byId;
+  private final Map<String, Identity> byName = new HashMap<>();
+  private final Map<String, Identity> byAlias = new HashMap<>();
+
+  /** For each entity the groups that list it, and for each group its child groups. */
+  private final Map<String, List<Identity>> listedBy = new HashMap<>();
+
+  private IdentityStore(Map<String, Identity> byId) {
+    this.byId = byId;
+    for (Identity identity : byId.values()) {
+      byName.put(identity.nameKey(), identity);
+      identity.aliasKeys().forEach(key -> byAlias.put(key, identity));
+      for (String id : identity.storedMembers()) {
+        listedBy.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
+      }
+      for (String id : identity.parents()) {
+        listedBy.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
+      }
+    }
+  }
+
+  /** Reads the identities in the folder of an engine {@code identity/}. */
+  public static IdentityStore read(OpenSnapshot snapshot, String folder) throws IOException {
+    Map<String, Identity> all = new LinkedHashMap<>();
+    List<Alias> local = new ArrayList<>();
+    snapshot.scan(
+        List.of(folder + "packer/"),
+        (key, content) -> {
+          for (Identity identity : IdentityBucket.read(key, content.read()).identities()) {
+            if (identity.kind() == Identity.Kind.LOCAL_ALIAS) {
+              local.addAll(identity.aliases());
+            } else {
+              all.put(identity.id(), identity);
+            }
+          }
+        });
+    for (Alias alias : local) {
+      all.computeIfPresent(alias.owner(), (_, entity) -> entity.withAlias(alias));
+    }
+    return new IdentityStore(all);
+  }
+
+  /**
+   * Returns the store after some changes.
+   *
+   * <p>Only the identity provider knows who belongs to an external group, and an old list would
+   * give access to people who have left. So such a group gets the members that its alias has now.
+   */
+  public IdentityStore with(Collection<IdentityChange> changes) {
+    Map<String, Identity> all = new LinkedHashMap<>(byId);
+    for (IdentityChange change : changes) {
+      all.remove(change.id());
+      change.after().ifPresent(after -> all.put(change.id(), withPresentMembers(after)));
+    }
+    return new IdentityStore(all);
+  }
+
+  private Identity withPresentMembers(Identity identity) {
+    if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
+      return identity;
+    }
+    Set<String> members = new LinkedHashSet<>();
+    for (String login : identity.loginKeys()) {
+      withAlias(login).ifPresent(group -> members.addAll(group.storedMembers()));
+    }
+    return identity.withMembers(members);
+  }
+
+  public Collection<Identity> all() {
+    return Collections.unmodifiableCollection(byId.values());
+  }
+
+  public Optional<Identity> get(String id) {
+    return Optional.ofNullable(byId.get(id));
+  }
+
+  /** Returns the entity or group that has the name of this one. */
+  public Optional<Identity> namesakeOf(Identity other) {
+    return Optional.ofNullable(byName.get(other.nameKey()));
+  }
+
+  /** Returns the owner of one of {@link Identity#aliasKeys}. */
+  public Optional<Identity> withAlias(String key) {
+    return Optional.ofNullable(byAlias.get(key));
+  }
+
+  /**
+   * Returns the groups whose records name an identity: the internal groups of an entity, or the
+   * child groups of a group.
+   */
+  public List<Identity> groupsNaming(Identity identity) {
+    return listedBy.getOrDefault(identity.id(), List.of()).stream()
+        .filter(group -> !identity.isEntity() || group.kind() == Identity.Kind.INTERNAL_GROUP)
+        .toList();
+  }
+
+  /** Returns the policies that an entity has by itself and through all of its groups. */
+  public Set<String> policiesOf(Identity entity) {
+    Set<String> policies = new TreeSet<>(entity.policies());
+    Set<String> seen = new HashSet<>();
+    Deque<Identity> groups = new ArrayDeque<>(listedBy.getOrDefault(entity.id(), List.of()));
+    while (!groups.isEmpty()) {
+      Identity group = groups.remove();
+      if (seen.add(group.id())) {
+        policies.addAll(group.policies());
+        group.parents().forEach(parent -> get(parent).ifPresent(groups::add));
+      }
+    }
+    return policies;
+  }
+
+  /**
+   * Returns the IDs of all that share a name or an alias with another one. A server that starts
+   * with two such entities merges them, and either one can lose its ID.
+   */
+  public Set<String> duplicates() {
+    Set<String> ids = new HashSet<>();
+    for (Identity identity : byId.values()) {
+      List<Identity> holders = new ArrayList<>(namesakeOf(identity).stream().toList());
+      identity.aliasKeys().forEach(key -> withAlias(key).ifPresent(holders::add));
+      for (Identity holder : holders) {
+        if (!holder.id().equals(identity.id())) {
+          ids.addAll(List.of(identity.id(), holder.id()));
+        }
+      }
+    }
+    return ids;
+  }
+}

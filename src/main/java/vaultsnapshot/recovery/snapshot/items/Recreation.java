@@ -1,0 +1,59 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * Tells whether an item was deleted and created again with the same name. Items that are stored by
+ * their IDs need no such rule. What looks like a rotation counts as a rotation.
+ */
+@FunctionalInterface
+interface Recreation {
+  /** For items that store neither an ID nor their time of creation, such as users. */
+  Recreation UNKNOWN = (_, _) -> false;
+
+  boolean happened(ItemPart earlier, ItemPart later);
+
+  /** Returns the rule for an item that keeps a field for all of its life. */
+  static Recreation changes(String field) {
+    return (earlier, later) ->
+        Fields.isSet(earlier.fields().get(field))
+            && later.fields().has(field)
+            && !earlier.fields().get(field).equals(later.fields().get(field));
+  }
+
+  /** A rotation only adds versions. After trimming, no version may be left to compare. */
+  static boolean ofTransitKey(ItemPart earlier, ItemPart later) {
+    if (Json.wholeNumber(later.fields(), "latest_version").orElse(0L)
+        < Json.wholeNumber(earlier.fields(), "latest_version").orElse(0L)) {
+      return true;
+    }
+    JsonObject oldVersions = Json.objectOrEmpty(earlier.fields(), "keys");
+    JsonObject newVersions = Json.objectOrEmpty(later.fields(), "keys");
+    return oldVersions.keySet().stream()
+        .filter(newVersions::has)
+        .anyMatch(number ->
+            !Json.text(Json.objectOrEmpty(oldVersions, number), "time")
+                .equals(Json.text(Json.objectOrEmpty(newVersions, number), "time")));
+  }
+
+  /** After its planned rotation, a key stays in the ring for its {@code verification_ttl}. */
+  static boolean ofOidcKey(ItemPart earlier, ItemPart later) {
+    Optional<String> rotation = Json.text(earlier.fields(), "next_rotation");
+    if (rotation.isEmpty() || !sharesNoOidcKey(earlier, later)) {
+      return false;
+    }
+    long lifetime = Json.wholeNumber(earlier.fields(), "verification_ttl").orElse(0L);
+    return later.takenAt().isBefore(Instant.parse(rotation.get()).plusNanos(lifetime));
+  }
+
+  /** OpenBao fills the ring of the key {@code default} only when it is first used. */
+  static boolean sharesNoOidcKey(ItemPart earlier, ItemPart later) {
+    List<String> old = earlier.oidcKeyIds();
+    return !old.isEmpty() && Collections.disjoint(old, later.oidcKeyIds());
+  }
+}

@@ -1,0 +1,204 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
+import vaultsnapshot.support.servers.WorkFolder;
+
+/** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
+final class OperatedCluster implements AutoCloseable {
+  private static final Pattern BACKUP = Pattern.compile("vault-snapshot restore '?([^'\n]+)");
+
+  private final LocalCluster cluster;
+  private final WorkFolder folder = WorkFolder.temporary("operator");
+  private final Map<String, String> variables = new HashMap<>();
+  private int snapshots;
+
+  OperatedCluster(int nodes) {
+    cluster = LocalCluster.start(nodes);
+    variables.put("VAULT_ADDR", cluster.vaultAddress());
+    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+  }
+
+  LocalCluster cluster() {
+    return cluster;
+  }
+
+  BaoApi admin() {
+    return cluster.admin();
+  }
+
+  Map<String, String> variables() {
+    return Map.copyOf(variables);
+  }
+
+  Path file(String name) {
+    return folder.resolve(name);
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // Without values, the text is no format.
+  static JsonObject json(String text, Object... values) {
+    return JsonParser.parseString(values.length == 0 ? text : text.formatted(values))
+        .getAsJsonObject();
+  }
+
+  /** Returns the answer's data, if it has any. */
+  JsonObject write(String path, String body, Object... values) {
+    return Json.objectOrEmpty(admin().post(path, json(body, values)).body(), "data");
+  }
+
+  JsonObject read(String path) {
+    return admin().get(path).data();
+  }
+
+  String read(String path, String field) {
+    return read(path).get(field).getAsString();
+  }
+
+  boolean has(String path) {
+    return admin().statusOf(path).equals(Optional.of(200));
+  }
+
+  void delete(String... paths) {
+    Stream.of(paths).forEach(admin()::delete);
+  }
+
+  /** Enables an engine or a login method, and returns its accessor. */
+  String enable(String path, String type) {
+    if (type.startsWith("kv")) {
+      RecoverIT.mount(admin(), path, type.substring("kv".length()));
+    } else {
+      write((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "{'type':'%s'}", type);
+    }
+    return read((path.startsWith("auth/") ? "sys/" : "sys/mounts/") + path, "accessor");
+  }
+
+  void move(String from, String to) {
+    String id =
+        write("sys/remount", "{'from':'%s','to':'%s'}", from, to).get("migration_id").getAsString();
+    Waiting.until(
+        "the move",
+        Duration.ofSeconds(30),
+        () -> read("sys/remount/status/" + id).toString().contains("success"));
+  }
+
+  /** Creates an entity or a group, and returns its ID. */
+  String identity(String kind, String name, String body, Object... values) {
+    write("identity/%s/name/%s".formatted(kind, name), body, values);
+    return id(kind, name);
+  }
+
+  String id(String kind, String name) {
+    return read("identity/%s/name/%s".formatted(kind, name), "id");
+  }
+
+  void alias(String entity, String accessor, String name) {
+    write(
+        "identity/entity-alias",
+        "{'name':'%s','canonical_id':'%s','mount_accessor':'%s'}",
+        name,
+        entity,
+        accessor);
+  }
+
+  /** Logs in, and returns the answer's {@code auth}. */
+  JsonObject logIn(String path, String body, Object... values) {
+    return admin().withToken("").post(path, json(body, values)).auth();
+  }
+
+  /** Returns whether the token of a login may read a path. */
+  boolean mayRead(JsonObject login, String path) {
+    return admin()
+        .withToken(login.get("client_token").getAsString())
+        .statusOf(path)
+        .equals(Optional.of(200));
+  }
+
+  /** Returns the name of a file with a new snapshot. */
+  String snapshot() {
+    return admin().snapshot(folder.resolve(++snapshots + ".snap")).toString();
+  }
+
+  List<String> keys() {
+    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
+  }
+
+  /** Returns the lines of {@code diff} against the running cluster, with single blanks. */
+  List<String> diff(String snapshot) {
+    Result result = run(new TestCommandLine(variables), List.of(), "diff", snapshot);
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return result
+        .out()
+        .lines()
+        .map(line -> line.replaceAll(" +", " ").replaceFirst(",? at [-\\dT:Z]+$", ""))
+        .toList();
+  }
+
+  /** Runs {@code recover}, and agrees to all that it asks. */
+  Result recover(String snapshot, String... arguments) {
+    return recover(new TestCommandLine(variables), snapshot, arguments);
+  }
+
+  Result recover(TestCommandLine cli, String snapshot, String... arguments) {
+    return run(
+        cli,
+        List.of("yes"),
+        join(List.of("recover", "--snapshot", snapshot, "--confirm", "127.0.0.1"), arguments));
+  }
+
+  /** Runs {@code undo}. Standard input has the keys once, and nothing else. */
+  Result undo(String... arguments) {
+    return run(
+        new TestCommandLine(variables),
+        List.of(),
+        join(List.of("undo", "--confirm", "127.0.0.1"), arguments));
+  }
+
+  TestCommandLine withToken(String token) {
+    Map<String, String> others = new HashMap<>(variables);
+    others.put("VAULT_TOKEN", token);
+    return new TestCommandLine(others);
+  }
+
+  private static String[] join(List<String> first, String... rest) {
+    return Stream.concat(first.stream(), Stream.of(rest)).toArray(String[]::new);
+  }
+
+  /** A pause leaves its backup in the working directory, which is the project's. */
+  Result run(TestCommandLine cli, List<String> answers, String... arguments) {
+    int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
+    BACKUP
+        .matcher(cli.out())
+        .results()
+        .forEach(backup -> Path.of(backup.group(1)).toFile().delete());
+    return new Result(exitCode, cli.out(), cli.err());
+  }
+
+  /** Checks the exit code, and returns all that the command has printed. */
+  static String output(Result result, int exitCode) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    return result.out() + result.err();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+    folder.close();
+  }
+}

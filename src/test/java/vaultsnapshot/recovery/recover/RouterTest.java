@@ -1,0 +1,136 @@
+package vaultsnapshot.recovery.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** The way that each kind of path takes. The cluster has lost {@code auth/approle/}. */
+final class RouterTest {
+  @AutoClose private static final SimulatedCluster VAULT = new SimulatedCluster(1);
+
+  @AutoClose private final OpenSnapshot snapshot = OpenableSnapshots.accident("before");
+
+  RouterTest() throws IOException {}
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+secret/app/db             |                   | API
+secret/app/config         |                   | API
+secret/config             |                   | API
+secret/app/               |                   | API
+secret/app/db             | --secret-version  | API
+secret/app/db             | --whole           | API
+secret/                   |                   | API, in a pause WHOLE
+secret                    |                   | API, in a pause WHOLE
+secret/                   | --exclude         | API
+secret/                   | --to              | API
+secret/                   | --whole           | whole engine
+secret/                   | --whole --exclude | error: omit --exclude
+secret/                   | --whole --to      | error: Omit --to
+secret/                   | --secret-version  | error: one KV secret
+transit/keys/k            |                   | API, in a pause RECORDS
+transit/keys/k            | --to              | API
+transit/keys/k            | --old-credentials | records
+transit/keys/k            | --secret-version  | error: one KV secret
+transit/                  |                   | API, in a pause WHOLE_OR_RECORDS
+pki/                      |                   | API, in a pause WHOLE_OR_RECORDS
+pki/                      | --exclude         | API, in a pause RECORDS
+pki/issuer/root           |                   | API, in a pause RECORDS
+pki/key/root              |                   | records
+pki/key/pending           |                   | API, in a pause RECORDS
+ssh/roles/user            |                   | records
+ssh/roles/user            | --to              | error: Omit --to
+ssh/                      |                   | records
+ssh/                      | --whole           | whole engine
+empty/                    |                   | absent: is empty
+auth/approle/role/web     |                   | records
+auth/approle/             |                   | whole engine
+auth/approle/             | --exclude         | error: omit --exclude
+auth/token/roles/         |                   | records
+identity/entity/name/ann  |                   | API, in a pause RECORDS
+identity/oidc/key/default |                   | records
+identity/                 | --whole           | error: Only 'restore'
+sys/policy/web            |                   | API
+sys/policies/             |                   | API, in a pause RECORDS
+sys/audit/file            |                   | refused: enable it yourself
+sys/namespaces/team       |                   | refused: Only 'restore'
+typo/app/db               |                   | absent: isn't in this snapshot
+""")
+  void pathHasOneRoute(String path, @Nullable String options, String expected) throws Exception {
+    String route = routeOf(path, Objects.requireNonNullElse(options, ""));
+
+    if (expected.contains(":")) {
+      assertThat(route).containsSubsequence(expected.split(": ", 2));
+    } else {
+      assertThat(route).isEqualTo(expected);
+    }
+  }
+
+  private String routeOf(String path, String options) throws IOException, InterruptedException {
+    WantedPath wanted =
+        WantedPath.of(path, Optional.of("copy/").filter(_ -> options.contains("--to")));
+    RecoveryRequest request =
+        new RecoveryRequest(
+            VAULT.session().data(""),
+            new Selection(
+                List.of(wanted),
+                options.contains("--exclude") ? List.of(path + "part") : List.of()),
+            Selection.of(options.contains("--old-credentials") ? List.of(wanted) : List.of()),
+            Optional.of(1L).filter(_ -> options.contains("--secret-version")),
+            options.contains("--whole") ? Set.of(Permission.WHOLE) : Set.of());
+    try {
+      return describe(new Router(request, new Engines(snapshot), new Cluster()).routeOf(wanted));
+    } catch (ExplainedException failure) {
+      return "error: " + failure.getMessage();
+    }
+  }
+
+  private static String describe(Route route) {
+    return switch (route) {
+      case Route.Online(_, Route.InPause inPause) ->
+          inPause == Route.InPause.NOTHING ? "API" : "API, in a pause " + inPause;
+      case Route.Records _ -> "records";
+      case Route.WholeEngine _ -> "whole engine";
+      case Route.Refused(String reason) -> "refused: " + reason;
+      case Route.Absent(String reason) -> "absent: " + reason;
+    };
+  }
+
+  private static final class Cluster implements Router.Cluster {
+    @Override
+    public boolean hasNamespace(String namespace) {
+      return true;
+    }
+
+    @Override
+    public boolean hasEngineAt(Engine engine) {
+      return !engine.fullPath().equals("auth/approle/");
+    }
+
+    @Override
+    public boolean uses(Engine engine) {
+      return hasEngineAt(engine);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The comparison that {@code diff} and {@code recover} share. JSON has single quotes here. */
+final class FieldsTest {
+  private final Fields fields =
+      new Fields()
+          .shows("policies limits.rate")
+          .showsDurations("ttl")
+          .withCredentials("PasswordHash")
+          .ignores("last_used")
+          .hasMap("options")
+          .shows("options.version")
+          .withDefaults(json("{'renewable':true}"));
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+"""
+{'a':null}                      | {}                              |
+{'a':''}                        | {'a':null}                      |
+{'a':0,'b':false}               | {}                              |
+{'a':[],'b':{}}                 | {'b':null}                      |
+{'a':'0001-01-01T00:00:00Z'}    | {}                              |
+{'last_used':1}                 | {'last_used':2}                 |
+{'policies':['a','b']}          | {'policies':['b','a']}          |
+{'renewable':true}              | {}                              |
+{'map':{'a':null}}              | {'map':{'a':[]}}                |
+{'limits':{'rate':0}}           | {}                              |
+{'a':1}                         | {}                              | a
+{'a':'0'}                       | {}                              | a
+{'a':'1'}                       | {'a':1}                         | a
+{'a':9007199254740993}          | {'a':9007199254740992}          | a
+{'renewable':false}             | {}                              | renewable
+{'steps':['a','b']}             | {'steps':['b','a']}             | steps
+{'map':{'permit-pty':''}}       | {'map':{'permit-agent':''}}     | map
+{'map':{'permit-pty':''}}       | {}                              | map
+{'map':{'a':''}}                | {'map':{'a':false}}             | map
+{'options':{'flag':''}}         | {'options':{}}                  | options.flag
+{'limits':{'rate':1,'burst':2}} | {'limits':{'rate':2,'burst':2}} | limits.rate
+""")
+  void bothDirectionsFindTheSameField(String one, String other, @Nullable String field) {
+    List<String> expected = field == null ? List.of() : List.of(field);
+    JsonObject first = fields.flatten(json(one));
+    JsonObject second = fields.flatten(json(other));
+
+    assertThat(fields.differing(first, second)).isEqualTo(expected);
+    assertThat(fields.differing(second, first)).isEqualTo(expected);
+  }
+
+  @Test
+  void onlyListedFieldsShowTheirValues() {
+    List<FieldChange> changes =
+        fields.between(
+            json("{'ttl':3600000000000,'policies':['a','b'],'PasswordHash':'x','pin':1234}"),
+            json("{'policies':['b','c'],'PasswordHash':'y','pin':4321}"));
+
+    assertThat(changes)
+        .containsExactly(
+            FieldChange.of("ttl", false).withValues("1h", "0"),
+            FieldChange.of("policies", false).withMembers(List.of("a"), List.of("c")),
+            FieldChange.of("password", true),
+            FieldChange.of("pin", false));
+  }
+
+  private static JsonObject json(String text) {
+    return JsonParser.parseString(text).getAsJsonObject();
+  }
+}

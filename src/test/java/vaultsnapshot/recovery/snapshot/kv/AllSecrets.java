@@ -1,0 +1,32 @@
+package vaultsnapshot.recovery.snapshot.kv;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.Content;
+
+/** Chooses the newest version of each secret that isn't deleted. */
+public final class AllSecrets implements KvSecrets.Choice {
+  private AllSecrets() {}
+
+  /** Reads all secrets of an engine. */
+  public static void read(KvSecrets secrets, String engine, Content.Visitor<KvSecret> receiver)
+      throws IOException, InterruptedException {
+    secrets.read(
+        secrets.namespace().engineOf(engine).orElseThrow(),
+        List.of(""),
+        new AllSecrets(),
+        receiver);
+  }
+
+  @Override
+  public boolean wants(String name) {
+    return true;
+  }
+
+  @Override
+  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+    return secret.isDeleted(takenAt) ? Optional.empty() : Optional.of(secret.currentVersion());
+  }
+}
