@@ -32,6 +32,7 @@ import vaultsnapshot.cli.inspect.OpenCommand;
 import vaultsnapshot.cli.inspect.UsageCommand;
 import vaultsnapshot.cli.recover.EndPauseCommand;
 import vaultsnapshot.cli.recover.RecoverCommand;
+import vaultsnapshot.cli.recover.UndoCommand;
 import vaultsnapshot.cli.restore.RaftCommand;
 import vaultsnapshot.cli.restore.RestoreCommand;
 import vaultsnapshot.cli.stack.BackupCommand;
@@ -130,6 +131,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
             .addSubcommand(new RaftCommand(context))
             .addSubcommand(new KvCommand(context))
             .addSubcommand(new RecoverCommand(context))
+            .addSubcommand(new UndoCommand(context))
             .addSubcommand(new DiffCommand(context))
             .addSubcommand(new EndPauseCommand(context))
             .addSubcommand(new UsageCommand(context))

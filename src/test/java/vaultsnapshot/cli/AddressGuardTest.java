@@ -51,7 +51,7 @@ final class AddressGuardTest {
     assertThat(withSubcommands(commands).filter(Commands::mayChangeCluster))
         .extracting(CommandLine::getCommandName)
         .containsExactlyInAnyOrder(
-            "restore", "recover", "end-pause", "remove-peer", "join", "bootstrap", "setup");
+            "restore", "recover", "undo", "end-pause", "remove-peer", "join", "bootstrap", "setup");
   }
 
   private static Stream<CommandLine> withSubcommands(CommandLine command) {

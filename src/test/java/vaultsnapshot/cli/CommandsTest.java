@@ -41,6 +41,7 @@ final class CommandsTest {
         "open",
         "raft",
         "recover",
+        "undo",
         "diff",
         "setup",
         "check",

@@ -1,0 +1,74 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotInBucket;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.undo.LostOriginal;
+
+/**
+ * Searches the snapshots in the bucket between the two of an undo.
+ *
+ * @param keys a fresh snapshot of the cluster, whose keys open them
+ */
+record LaterSnapshots(ClusterAccess access, OpenSnapshot keys) {
+  /**
+   * Returns the last snapshot that still has each original, by its path.
+   *
+   * @param first after a file, nothing is searched
+   */
+  Map<String, String> findLast(
+      List<LostOriginal> originals, SelectedSnapshot first, Optional<String> to)
+      throws IOException, InterruptedException {
+    String from = first.location();
+    if (originals.isEmpty()
+        || !(first instanceof SnapshotInBucket)
+        || CatalogConnection.foreignKey(from).isPresent()) {
+      return Map.of();
+    }
+    try (CatalogConnection store = CatalogConnection.openFor(access.context(), from)) {
+      List<String> between =
+          store.catalog().list().reversed().stream()
+              .dropWhile(snapshot -> !from.endsWith("/" + snapshot.name().key()))
+              .skip(1)
+              .takeWhile(snapshot -> !to.orElse("").endsWith("/" + snapshot.name().key()))
+              .map(snapshot -> snapshot.name().key())
+              .toList();
+      Map<String, String> locations = new TreeMap<>();
+      LostOriginal.findLast(
+              originals, between.size(), (index, wanted) -> read(store, between.get(index), wanted))
+          .forEach(
+              (path, index) -> locations.put(path, store.settings().location(between.get(index))));
+      return locations;
+    }
+  }
+
+  private List<LostOriginal> read(CatalogConnection store, String key, List<LostOriginal> wanted)
+      throws IOException, InterruptedException {
+    access.context().note("Searching %s for newer data of what was deleted.".formatted(key));
+    try (TemporarySnapshot file =
+            TemporarySnapshot.copy(access.context(), SnapshotInBucket.select(store, key));
+        OpenSnapshot snapshot = access.unsealer().unsealWith(file.read(), keys)) {
+      return LostOriginal.presentIn(snapshot, wanted);
+    } catch (ExplainedException unreadable) {
+      access
+          .context()
+          .note(
+              "Not searched, like the later ones: %s: %s".formatted(key, unreadable.getMessage()));
+      return List.of();
+    }
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "later snapshots";
+  }
+}

@@ -1,0 +1,118 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.options.SecretPath;
+import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.undo.UndoChoice;
+
+/** Takes back the changes between two snapshots, and keeps later work. */
+@Command(
+    name = "undo",
+    mixinStandardHelpOptions = true,
+    abbreviateSynopsis = true,
+    header = "Take back the changes of an accident, and keep later work.",
+    description =
+        "Takes back what 'diff FROM TO' shows, with the old IDs. Added items stay. Asks before it writes. You need VAULT_ADDR, an administrator's token, and today's unseal keys. See docs/undo.md.")
+public final class UndoCommand implements Callable<Integer> {
+  private final CommandContext context;
+  private final ScriptInput input;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      description = "The last snapshot before the accident: a time, key or file.")
+  private String from = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "TO",
+      arity = "0..1",
+      description = "The first snapshot after it (default: undo everything up to now).")
+  private Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description = "Undo only this item or folder. You can repeat this option.")
+  private List<String> paths = List.of();
+
+  @Option(
+      names = "--paths",
+      paramLabel = "FILE",
+      description = "Undo only the lines of 'diff' in this file.")
+  private Optional<Path> pathFile = Optional.empty();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description = "Leave this item or folder as it is. You can repeat this option.")
+  private List<String> excluded = List.of();
+
+  @Option(
+      names = "--old-credentials",
+      paramLabel = "PATH",
+      converter = SecretPath.class,
+      description = "Also bring back this item's passwords and keys. You can repeat this option.")
+  private List<String> oldCredentials = List.of();
+
+  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  private boolean dryRun;
+
+  @Mixin private final PauseStep pause;
+
+  public UndoCommand(CommandContext context) {
+    this.input = new ScriptInput(context.in());
+    this.context = context.with(input);
+    this.pause = new PauseStep(this.context);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<String> lines =
+        pathFile.isEmpty()
+            ? List.of()
+            : PathList.read(pathFile.get()).stream().map(WantedPath::path).toList();
+    if (pathFile.isPresent() && lines.isEmpty()) {
+      throw new InvalidInputException("--paths", "the file has no path");
+    }
+    UndoChoice choice = new UndoChoice(paths, lines, excluded, oldCredentials);
+    // A wrong argument must show before the keys are entered.
+    try (VaultClient vault = ClusterAccess.connect(context);
+        SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(context);
+        SelectedSnapshot first = SnapshotSelector.select(context, from);
+        SelectedSnapshot second =
+            to.isPresent() ? SnapshotSelector.select(context, to.get()) : null) {
+      ClusterAccess access = new ClusterAccess(context, input, vault, unsealer);
+      ClientPause.requireNone(access.api().in(""));
+      context.note("From: " + first.location());
+      context.note(
+          "To:   "
+              + (second == null
+                  ? "the running cluster at " + access.address()
+                  : second.location()));
+      boolean complete =
+          new UndoDialog(access, pause, dryRun).undo(choice, first, Optional.ofNullable(second));
+      return complete ? ExitCode.SUCCESS : ExitCode.FAILED;
+    }
+  }
+}

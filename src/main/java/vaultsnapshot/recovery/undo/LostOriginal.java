@@ -1,0 +1,128 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+
+/**
+ * An engine or transit key that was deleted after the first snapshot. Each later snapshot that
+ * still has it has more of it.
+ */
+public final class LostOriginal {
+  private final ChangedItem item;
+
+  /** The key as the first snapshot has it. An engine has none. */
+  private final Optional<ItemPart> key;
+
+  private LostOriginal(ChangedItem item, Optional<ItemPart> key) {
+    this.item = item;
+    this.key = key;
+  }
+
+  static List<LostOriginal> among(List<ChangedItem> lost, OpenSnapshot from) throws IOException {
+    Set<String> keys =
+        lost.stream()
+            .map(ChangedItem::source)
+            .filter(RecordName::isTransitKey)
+            .map(RecordName::key)
+            .collect(Collectors.toSet());
+    Map<String, byte[]> records = from.getAll(keys);
+    List<LostOriginal> originals = new ArrayList<>();
+    for (ChangedItem item : lost) {
+      byte[] record = records.get(item.source().key());
+      if (item.change().isEngine()) {
+        originals.add(new LostOriginal(item, Optional.empty()));
+      } else if (record != null) {
+        originals.add(new LostOriginal(item, Optional.of(read(item, record))));
+      }
+    }
+    return originals;
+  }
+
+  private static ItemPart read(ChangedItem item, byte[] record) {
+    return RecordReader.read(item.source(), record, Instant.EPOCH).getFirst();
+  }
+
+  /** Opens one of the snapshots after the first, and returns which of some originals it has. */
+  @FunctionalInterface
+  public interface Snapshots {
+    List<LostOriginal> read(int index, List<LostOriginal> originals)
+        throws IOException, InterruptedException;
+  }
+
+  /**
+   * Finds the last snapshot that has each. What was deleted stays deleted, so it opens only a few.
+   *
+   * @param count the number of snapshots between the first and the second, which are sorted by time
+   * @return their numbers by the paths of those originals that any has
+   */
+  public static Map<String, Integer> findLast(
+      List<LostOriginal> originals, int count, Snapshots snapshots)
+      throws IOException, InterruptedException {
+    Map<String, Integer> last = new TreeMap<>();
+    search(originals, 0, count, snapshots, last);
+    return last;
+  }
+
+  private static void search(
+      List<LostOriginal> originals,
+      int start,
+      int end,
+      Snapshots snapshots,
+      Map<String, Integer> last)
+      throws IOException, InterruptedException {
+    if (originals.isEmpty() || start >= end) {
+      return;
+    }
+    int middle = (start + end) / 2;
+    List<LostOriginal> there = snapshots.read(middle, originals);
+    there.forEach(original -> last.put(original.item.change().path(), middle));
+    search(there, middle + 1, end, snapshots, last);
+    search(
+        originals.stream().filter(original -> !there.contains(original)).toList(),
+        start,
+        middle,
+        snapshots,
+        last);
+  }
+
+  /** Returns those that a snapshot has. */
+  public static List<LostOriginal> presentIn(OpenSnapshot snapshot, List<LostOriginal> originals)
+      throws IOException {
+    Engines engines = new Engines(snapshot);
+    Set<String> folders =
+        engines.all().stream()
+            .filter(engine -> !engine.mount().isHalfRemoved())
+            .map(engines::folderOf)
+            .collect(Collectors.toSet());
+    Map<String, byte[]> records =
+        snapshot.getAll(
+            originals.stream()
+                .flatMap(original -> original.key.stream())
+                .map(key -> key.source().key())
+                .collect(Collectors.toSet()));
+    return originals.stream().filter(original -> original.isIn(folders, records)).toList();
+  }
+
+  private boolean isIn(Set<String> engineFolders, Map<String, byte[]> records) {
+    if (key.isEmpty()) {
+      return item.ids().stream().anyMatch(engineFolders::contains);
+    }
+    byte[] record = records.get(item.source().key());
+    return record != null
+        && !ItemComparison.forward(key.get(), read(item, record)).isCreatedAgain();
+  }
+}
