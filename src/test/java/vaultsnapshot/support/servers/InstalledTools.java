@@ -39,6 +39,14 @@ public final class InstalledTools {
     return pathOf("old-vault", "bin/vault");
   }
 
+  /** Returns the folder with OpenTofu and its provider for Vault, and skips the test without it. */
+  static Path openTofu() {
+    assumeTrue(
+        Files.isDirectory(pathOf("opentofu", "conda/plugins")),
+        "Needs OpenTofu from conda-forge. Install it with: tools/install opentofu");
+    return pathOf("opentofu", "conda");
+  }
+
   /** Returns the folder with the programs of PostgreSQL. */
   static Path postgresql() {
     return installed("postgresql", "bin/postgres").getParent();

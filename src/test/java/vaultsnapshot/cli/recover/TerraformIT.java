@@ -1,0 +1,129 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import java.security.GeneralSecurityException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.support.servers.PostgresServer;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Terraform;
+
+/** Plays accidents with Terraform. After one {@code undo}, its plan and the applications judge. */
+@Tag("both-products")
+@Tag("vault")
+final class TerraformIT {
+  private static final boolean HAS_AUDIT_DEVICE = Product.chosen() == Product.VAULT;
+  private static final String PAY = "module.team[\"pay\"]";
+
+  @AutoClose private static PostgresServer database;
+  @AutoClose private static OperatedCluster vault;
+  @AutoClose private static Terraform terraform;
+
+  private List<Team> teams = List.of();
+  private String oldState = "";
+  private String before = "";
+
+  @BeforeAll
+  static void apply() {
+    database = PostgresServer.start();
+    database.query("CREATE ROLE pay LOGIN; CREATE ROLE shop LOGIN");
+    vault = new OperatedCluster(1);
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("TF_VAR_database_url", database.connectionUrl());
+    variables.put("TF_VAR_database_password", PostgresServer.PASSWORD);
+    variables.put("TF_VAR_has_audit_device", Boolean.toString(HAS_AUDIT_DEVICE));
+    terraform = new Terraform(variables);
+    terraform.apply();
+  }
+
+  @BeforeEach
+  void work() {
+    teams = List.of(new Team(vault, "pay"), new Team(vault, "shop"));
+    oldState = terraform.state();
+    before = vault.snapshot();
+  }
+
+  @Test
+  void everythingIsDestroyed() throws GeneralSecurityException {
+    terraform.apply("-destroy");
+
+    if (HAS_AUDIT_DEVICE) {
+      assertThat(undo(3)).contains("sys/audit/file");
+      assertThat(terraform.plannedChanges()).containsExactly("vault_audit.file[0] will be created");
+      terraform.apply("-target=vault_audit.file");
+    } else {
+      undo(0);
+    }
+
+    assertAllIsAsBefore();
+  }
+
+  @Test
+  void moduleIsRemoved() throws GeneralSecurityException {
+    terraform.apply("-var=teams=[\"shop\"]");
+
+    undo(0);
+
+    assertAllIsAsBefore();
+    teams.forEach(Team::assertEarlierTokenWorks);
+  }
+
+  @Test
+  void moduleIsDestroyedAndAppliedAgain() throws GeneralSecurityException {
+    terraform.apply("-var=teams=[\"shop\"]");
+    terraform.apply();
+
+    assertThat(undo(0)).contains("pay-kv-replaced/", "pay-pki-replaced/");
+
+    assertAllIsAsBefore();
+    teams.forEach(Team::assertEarlierTokenWorks);
+  }
+
+  @Test
+  void twoGroupsAreReplaced() throws GeneralSecurityException {
+    terraform.apply(
+        "-replace=" + PAY + ".vault_identity_group.team",
+        "-replace=" + PAY + ".vault_identity_group.people");
+
+    undo(0);
+
+    assertAllIsAsBefore();
+    teams.forEach(Team::assertEarlierTokenWorks);
+  }
+
+  @Test
+  void wrongVariablesAreApplied() throws GeneralSecurityException {
+    terraform.apply(
+        "-var=token_ttl=600", "-var=domain=staging.test", "-var=capabilities=[\"deny\"]");
+
+    undo(0);
+
+    assertAllIsAsBefore();
+    teams.forEach(Team::assertEarlierTokenWorks);
+  }
+
+  /** Takes the steps of docs/undo.md, and returns what the command has printed. */
+  private String undo(int exitCode) {
+    Result result = vault.undo(before, vault.snapshot());
+    terraform.putBack(oldState);
+
+    return output(result, exitCode);
+  }
+
+  private void assertAllIsAsBefore() throws GeneralSecurityException {
+    assertThat(terraform.plannedChanges()).as(terraform::lastOutput).isEmpty();
+    assertThat(terraform.lastOutput()).contains("No changes.");
+    for (Team team : teams) {
+      team.assertAllWorks(database);
+    }
+  }
+}
