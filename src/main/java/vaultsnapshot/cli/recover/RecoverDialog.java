@@ -12,13 +12,14 @@ import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
-record RecoverDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
+record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) {
   /**
    * @param absent the paths that the snapshot doesn't have, with explanations
    * @param complete whether all others came back, or would
-   * @param declined whether the user has answered no
+   * @param stopsSearch whether no older snapshot may be tried, because the user has answered no or
+   *     an obstacle stops the run
    */
-  record Outcome(Map<WantedPath, String> absent, boolean complete, boolean declined) {}
+  record Outcome(Map<WantedPath, String> absent, boolean complete, boolean stopsSearch) {}
 
   CommandContext context() {
     return access.context();
@@ -83,7 +84,7 @@ record RecoverDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
       if (dryRun) {
         context().print(CommandContext.DRY_RUN);
       }
-      // After an obstacle, no older snapshot may be written either.
+
       return new Outcome(plan.absent(), complete, !plan.obstacles().isEmpty());
     }
     // An item needs the same answer whether or not it has moved into the pause.
@@ -95,8 +96,8 @@ record RecoverDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
       return new Outcome(plan.absent(), false, true);
     }
     if (run.pause().isPresent()) {
-      pause.confirm(run.pause().get().target(), "pause this cluster");
+      pauseStep.confirm(run.pause().get().target(), "pause this cluster");
     }
-    return new Outcome(plan.absent(), run.write(pause), false);
+    return new Outcome(plan.absent(), run.write(pauseStep), false);
   }
 }

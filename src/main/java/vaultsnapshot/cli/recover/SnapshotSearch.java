@@ -21,7 +21,8 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
 /**
  * Opens the snapshot that {@code recover} reads, and older ones for the paths that it lacks. Each
- * has a plan and questions of its own.
+ * has a plan and questions of its own. If Vault still has the wanted version of a KV secret, the
+ * search only prints the {@code vault kv} command that brings it back.
  *
  * @param argument selects the first snapshot
  * @param presentKeys if present, they open all snapshots, also those from before a rekey
@@ -72,9 +73,13 @@ record SnapshotSearch(
       }
     }
     List<WantedPath> absent = List.copyOf(outcome.absent().keySet());
-    return !outcome.declined()
+    return !outcome.stopsSearch()
         && (absent.isEmpty()
-            || searchOlder(request.with(request.selection().with(absent)), location))
+            || searchOlder(
+                request
+                    .with(request.selection().with(absent))
+                    .with(RecoveryRequest.Permission.ONLY_REST),
+                location))
         && outcome.complete();
   }
 
@@ -124,7 +129,7 @@ record SnapshotSearch(
           recoverFromOlder(request.with(request.selection().with(absent)), key);
       outcome.ifPresent(outcomes::add);
       outcome.ifPresent(read -> absent.retainAll(read.absent().keySet()));
-      return absent.isEmpty() || outcome.filter(Outcome::declined).isPresent();
+      return absent.isEmpty() || outcome.filter(Outcome::stopsSearch).isPresent();
     });
     for (WantedPath each : absent) {
       String path = request.show(each.path());

@@ -17,7 +17,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.Route.InPause;
+import vaultsnapshot.recovery.recover.Route.PauseAlternative;
 import vaultsnapshot.recovery.recover.online.ApiIds;
 import vaultsnapshot.recovery.recover.online.ApiKind;
 import vaultsnapshot.recovery.recover.online.LiveEngines;
@@ -49,7 +49,7 @@ final class Planner {
   private final LiveEngines liveEngines;
   private final Decisions decisions;
   private final Matches matches = new Matches();
-  private final PausePlanner pause;
+  private final PausePlanner pausePlanner;
   private final OnlinePlanner online;
   private final Map<WantedPath, Route> routes = new LinkedHashMap<>();
   private final Map<WantedPath, String> absent = new LinkedHashMap<>();
@@ -68,17 +68,18 @@ final class Planner {
             typed.permissions());
     this.liveEngines = new LiveEngines(request.api());
     this.decisions = new Decisions(request, progress);
-    this.pause =
+    this.pausePlanner =
         new PausePlanner(request, snapshot, decisions, matches, Planner::isWritableByApi, cluster);
     this.online =
-        new OnlinePlanner(request, snapshot, liveEngines, decisions, matches, pause::hasCompared);
+        new OnlinePlanner(
+            request, snapshot, liveEngines, decisions, matches, pausePlanner::hasCompared);
   }
 
   RecoveryPlan plan() throws IOException, InterruptedException {
     chooseRoutes();
     planWhatNeedsAPause();
     // The API makes new IDs, and the pause writes old ones, so one run must not mix them.
-    if (pause.hasWork() || request.may(Permission.EXACT)) {
+    if (pausePlanner.hasWork() || request.may(Permission.EXACT)) {
       planWhatAPauseMakesExact();
     }
     planOnline();
@@ -118,10 +119,12 @@ final class Planner {
         default -> {}
       }
     }
-    // An older snapshot can have an engine at an absent path.
+    // A path that is absent or refused can be that of an engine.
     if (request.may(Permission.WHOLE)
-        && absent.isEmpty()
-        && routes.values().stream().noneMatch(Route.WholeEngine.class::isInstance)) {
+        && !request.may(Permission.ONLY_REST)
+        && routes.values().stream()
+            .allMatch(
+                route -> engineOf(route).isPresent() && !(route instanceof Route.WholeEngine))) {
       throw new ExplainedException(
           "--whole needs the path of an engine or login method, such as secret/. To recover single items, omit it.");
     }
@@ -130,19 +133,19 @@ final class Planner {
   private void planWhatNeedsAPause() throws IOException, InterruptedException {
     for (Route route : routes.values()) {
       if (route instanceof Route.WholeEngine(Engine engine)) {
-        pause.planWhole(engine);
+        pausePlanner.planWhole(engine);
       }
     }
     Map<WantedPath, Engine> paths = new LinkedHashMap<>();
     routes.forEach((path, route) -> {
-      if (route instanceof Route.Records(Engine engine) && !pause.isWhole(engine)) {
+      if (route instanceof Route.Records(Engine engine) && !pausePlanner.isWhole(engine)) {
         paths.put(path, engine);
       }
     });
     if (paths.isEmpty()) {
       return;
     }
-    pause.planRecords(paths);
+    pausePlanner.planRecords(paths);
     // Earlier releases printed the records of some engines with their names in the storage.
     Map<WantedPath, WantedPath> respelled = new LinkedHashMap<>();
     Map<WantedPath, Engine> retried = new LinkedHashMap<>();
@@ -158,7 +161,7 @@ final class Planner {
       }
     });
     if (!retried.isEmpty()) {
-      pause.planRecords(retried);
+      pausePlanner.planRecords(retried);
     }
     respelled.forEach((path, other) -> {
       if (!matches.isFound(other)) {
@@ -173,24 +176,27 @@ final class Planner {
   private void planWhatAPauseMakesExact() throws IOException, InterruptedException {
     Map<WantedPath, Engine> paths = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
-      if (route.getValue() instanceof Route.Online(Engine engine, InPause inPause)) {
-        if (inPause == InPause.WHOLE || inPause == InPause.WHOLE_OR_RECORDS) {
-          pause.planWholeIfDisabled(engine);
+      if (route.getValue() instanceof Route.Online(Engine engine, PauseAlternative alternative)) {
+        if (alternative == PauseAlternative.WHOLE
+            || alternative == PauseAlternative.WHOLE_OR_RECORDS) {
+          pausePlanner.planWholeIfDisabled(engine);
         }
-        if (inPause == InPause.RECORDS || inPause == InPause.WHOLE_OR_RECORDS) {
+        if (alternative == PauseAlternative.RECORDS
+            || alternative == PauseAlternative.WHOLE_OR_RECORDS) {
           paths.put(route.getKey(), engine);
         }
       }
     }
-    paths.values().removeIf(pause::isWhole);
-    pause.planWhereApiIsNotExact(paths);
+    paths.values().removeIf(pausePlanner::isWhole);
+    pausePlanner.planWhereApiIsNotExact(paths);
   }
 
   private void planOnline() throws IOException, InterruptedException {
     Map<String, List<WantedPath>> byEngine = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
       WantedPath path = route.getKey();
-      Optional<Engine> engine = engineOf(route.getValue()).filter(owner -> !pause.isWhole(owner));
+      Optional<Engine> engine =
+          engineOf(route.getValue()).filter(owner -> !pausePlanner.isWhole(owner));
       if (engine.isEmpty()) {
         continue;
       }
@@ -212,7 +218,7 @@ final class Planner {
 
   private static Optional<Engine> engineOf(Route route) {
     return switch (route) {
-      case Route.Online(Engine engine, InPause _) -> Optional.of(engine);
+      case Route.Online(Engine engine, PauseAlternative _) -> Optional.of(engine);
       case Route.Records(Engine engine) -> Optional.of(engine);
       case Route.WholeEngine(Engine engine) -> Optional.of(engine);
       case Route.Refused _, Route.Absent _ -> Optional.empty();
@@ -233,7 +239,7 @@ final class Planner {
   private void checkReferences() throws IOException, InterruptedException {
     ClusterIds apiIds = new ApiIds(request.api(), liveEngines);
     while (true) {
-      if (pause.refuseDuplicates()) {
+      if (pausePlanner.refuseDuplicates()) {
         continue;
       }
       if (decisions.references().isEmpty()) {
@@ -242,8 +248,8 @@ final class Planner {
       ReferenceCheck.Result result =
           ReferenceCheck.run(
               decisions.references(),
-              pause.oldIds(),
-              pause.hasReadCluster() ? pause.presentIds() : apiIds,
+              pausePlanner.oldIds(),
+              pausePlanner.hasReadCluster() ? pausePlanner.presentIds() : apiIds,
               request::show);
       if (result.refusals().isEmpty()) {
         result
@@ -273,16 +279,16 @@ final class Planner {
   }
 
   private RecoveryPlan build() throws IOException, InterruptedException {
-    PauseContent content = pause.content();
+    PauseContent content = pausePlanner.content();
     Map<String, String> obstacles = new TreeMap<>();
-    pause.obstacles().forEach((path, reason) -> obstacles.put(request.show(path), reason));
+    pausePlanner.obstacles().forEach((path, reason) -> obstacles.put(request.show(path), reason));
     if (!content.isEmpty()) {
       JsonObject token = request.api().in("").read("auth/token/lookup-self").orElse(Json.of());
       OwnToken.findDanger(
-              token, snapshot, pause.presentEngines(), content.identities(), decisions.all())
+              token, snapshot, pausePlanner.presentEngines(), content.identities(), decisions.all())
           .ifPresent(danger -> obstacles.put("Your token", danger));
       for (Engine engine : content.engines()) {
-        RestoredMount.findMissingPlugin(pause.present().target().plugins(), engine.mount())
+        RestoredMount.findMissingPlugin(pausePlanner.present().target().plugins(), engine.mount())
             .ifPresent(reason ->
                 obstacles.merge(
                     request.show(engine.fullPath()), reason, (one, other) -> one + "\n" + other));
@@ -294,7 +300,7 @@ final class Planner {
         .all()
         .forEach((path, decision) -> {
           shown.put(request.show(path), decision);
-          if (decision.writes() && pause.hasCompared(path)) {
+          if (decision.writes() && pausePlanner.hasCompared(path)) {
             paused.add(request.show(path));
           }
         });
@@ -303,7 +309,7 @@ final class Planner {
         shown,
         decisions.same(),
         paused,
-        pause.replacesApi(),
+        pausePlanner.replacesApi(),
         online.build(),
         content,
         obstacles,
@@ -322,8 +328,8 @@ final class Planner {
     }
 
     @Override
-    public boolean uses(Engine engine) throws IOException, InterruptedException {
-      Engines present = pause.presentEngines();
+    public boolean isMovedOrHasData(Engine engine) throws IOException, InterruptedException {
+      Engines present = pausePlanner.presentEngines();
       Optional<Engine> now = present.byUuid(engine.uuid());
       return now.isPresent()
           && (!now.get().fullPath().equals(engine.fullPath())

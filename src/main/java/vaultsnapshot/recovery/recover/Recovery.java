@@ -52,8 +52,8 @@ public final class Recovery {
    * Writes the items. A failure doesn't stop the others.
    *
    * @param progress receives the number of recovered items
-   * @throws IOException if an engine has changed, or couldn't be enabled again. Then nothing was
-   *     written
+   * @throws IOException if an engine has changed, or couldn't be enabled again. Then no item was
+   *     written through the API
    */
   public RecoveryResult run(IntConsumer progress) throws IOException {
     try {

@@ -7,9 +7,10 @@ sealed interface Route {
   /**
    * Through Vault's API, while the clients go on working.
    *
-   * @param inPause what takes its place if the run pauses, because that is more exact
+   * @param alternative what may replace the API if another path needs a pause, or with {@code
+   *     --exact}. The planners decide for each item
    */
-  record Online(Engine engine, InPause inPause) implements Route {}
+  record Online(Engine engine, PauseAlternative alternative) implements Route {}
 
   /** As the stored records of its items, in a pause. */
   record Records(Engine engine) implements Route {}
@@ -26,7 +27,7 @@ sealed interface Route {
    */
   record Absent(String reason) implements Route {}
 
-  enum InPause {
+  enum PauseAlternative {
     /** The API is exact. */
     NOTHING,
     /** The records of the items that would get other IDs, or that the API can't write. */

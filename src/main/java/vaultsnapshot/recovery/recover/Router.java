@@ -6,7 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.Route.InPause;
+import vaultsnapshot.recovery.recover.Route.PauseAlternative;
 import vaultsnapshot.recovery.recover.online.ApiKind;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -42,7 +42,7 @@ final class Router {
      * Returns whether the engine itself is mounted, and was moved or has data. This takes a
      * snapshot.
      */
-    boolean uses(Engine engine) throws IOException, InterruptedException;
+    boolean isMovedOrHasData(Engine engine) throws IOException, InterruptedException;
   }
 
   Router(RecoveryRequest request, Engines snapshot, Cluster cluster) {
@@ -69,7 +69,7 @@ final class Router {
     }
     Engine engine = owner.get();
     if (wanted.onlyPlace()) {
-      return new Route.Online(engine, InPause.NOTHING);
+      return new Route.Online(engine, PauseAlternative.NOTHING);
     }
     boolean isEngine = isEngine(wanted, engine);
     Optional<ApiKind> kind = ApiKind.of(engine.mount());
@@ -84,15 +84,15 @@ final class Router {
       return asWhole(wanted, engine);
     }
     if (kind.isPresent() && goesThroughApi(wanted, engine, kind.get())) {
-      return new Route.Online(engine, inPause(wanted, engine, kind.get()));
+      return new Route.Online(engine, alternativeFor(wanted, engine, kind.get()));
     }
     requireOldPath(wanted);
     if (isEngine && !isBuiltIn(engine)) {
-      Optional<Route> empty = ifEmpty(engine);
+      Optional<Route> empty = absentIfEmpty(engine);
       if (empty.isPresent()) {
         return empty.get();
       }
-      if (!cluster.uses(engine)) {
+      if (!cluster.isMovedOrHasData(engine)) {
         return asWhole(wanted, engine);
       }
     }
@@ -121,7 +121,7 @@ final class Router {
       throw new InvalidInputException("--to", "must be in the same namespace");
     }
     for (Map.Entry<String, String> impossible : IMPOSSIBLE.entrySet()) {
-      if (wanted.path().startsWith(prefix + impossible.getKey())) {
+      if (wanted.asFolder().path().startsWith(prefix + impossible.getKey())) {
         return Optional.of(impossible.getValue());
       }
     }
@@ -146,19 +146,22 @@ final class Router {
     return kind.reaches(name);
   }
 
-  private InPause inPause(WantedPath wanted, Engine engine, ApiKind kind) {
+  private PauseAlternative alternativeFor(WantedPath wanted, Engine engine, ApiKind kind) {
     if (wanted.isCopy()) {
-      return InPause.NOTHING;
+      return PauseAlternative.NOTHING;
     }
     boolean mayBeWhole =
         isEngine(wanted, engine) && !request.selection().excludesPartOf(engine.fullPath());
     return switch (kind) {
-      case KV -> mayBeWhole ? InPause.WHOLE : InPause.NOTHING;
-      case TRANSIT, PKI -> mayBeWhole ? InPause.WHOLE_OR_RECORDS : InPause.RECORDS;
-      case IDENTITY -> InPause.RECORDS;
+      case KV -> mayBeWhole ? PauseAlternative.WHOLE : PauseAlternative.NOTHING;
+      case TRANSIT, PKI ->
+          mayBeWhole ? PauseAlternative.WHOLE_OR_RECORDS : PauseAlternative.RECORDS;
+      case IDENTITY -> PauseAlternative.RECORDS;
       // Only a folder can have settings that the API doesn't reach.
       case SYSTEM ->
-          wanted.isFolder() || isEngine(wanted, engine) ? InPause.RECORDS : InPause.NOTHING;
+          wanted.isFolder() || isEngine(wanted, engine)
+              ? PauseAlternative.RECORDS
+              : PauseAlternative.NOTHING;
     };
   }
 
@@ -174,11 +177,11 @@ final class Router {
           "%s can only come back as a whole, so omit --exclude."
               .formatted(Printable.line(request.show(engine.fullPath()))));
     }
-    return ifEmpty(engine).orElse(new Route.WholeEngine(engine));
+    return absentIfEmpty(engine).orElse(new Route.WholeEngine(engine));
   }
 
   /** Backups go on after the mistake, so an older snapshot has the data. */
-  private Optional<Route> ifEmpty(Engine engine) throws IOException, InterruptedException {
+  private Optional<Route> absentIfEmpty(Engine engine) throws IOException, InterruptedException {
     if (request.may(Permission.PREFER_ORIGINALS)
         || !cluster.hasEngineAt(engine)
         || !snapshot.home(engine).isEmpty(engine.mount())) {

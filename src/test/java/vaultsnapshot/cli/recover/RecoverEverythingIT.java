@@ -18,6 +18,7 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
@@ -50,8 +51,12 @@ final class RecoverEverythingIT {
           presentKeys,
           product == Product.OPENBAO ? "team/child/kv1/busy/" : "cubbyhole/busy/");
       assertThat(everything.differences(cluster.admin()))
-          .as("Vault revokes the leases of a disabled engine")
-          .allMatch(difference -> difference.path().equals("database/creds/app"));
+          .as("Vault revokes the leases of a disabled engine, and static roles are rotated")
+          .map(Difference::path)
+          .contains("database/static-roles/fixed")
+          .allMatch(path -> path.matches("database/(creds/app|static-roles/.+)"));
+      JsonObject user = cluster.admin().get("database/static-creds/fixed").data();
+      assertThat(database.accepts("static", user.get("password").getAsString())).isTrue();
       if (nodes > 1) {
         throughTheApi(cluster, everything);
       } else {

@@ -57,7 +57,8 @@ transit/                  |                   | API, in a pause WHOLE_OR_RECORDS
 pki/                      |                   | API, in a pause WHOLE_OR_RECORDS
 pki/                      | --exclude         | API, in a pause RECORDS
 pki/issuer/root           |                   | API, in a pause RECORDS
-pki/key/root              |                   | records
+pki/roles/web             |                   | API, in a pause RECORDS
+pki/key/root                |                   | records
 pki/key/pending           |                   | API, in a pause RECORDS
 ssh/roles/user            |                   | records
 ssh/roles/user            | --to              | error: Omit --to
@@ -74,7 +75,8 @@ identity/                 | --whole           | error: Only 'restore'
 sys/policy/web            |                   | API
 sys/policies/             |                   | API, in a pause RECORDS
 sys/audit/file            |                   | refused: enable it yourself
-sys/namespaces/team       |                   | refused: Only 'restore'
+sys/audit                 |                   | refused: enable it yourself
+sys/namespaces/team        |                   | refused: Only 'restore'
 typo/app/db               |                   | absent: isn't in this snapshot
 """)
   void pathHasOneRoute(String path, @Nullable String options, String expected) throws Exception {
@@ -108,8 +110,8 @@ typo/app/db               |                   | absent: isn't in this snapshot
 
   private static String describe(Route route) {
     return switch (route) {
-      case Route.Online(_, Route.InPause inPause) ->
-          inPause == Route.InPause.NOTHING ? "API" : "API, in a pause " + inPause;
+      case Route.Online(_, Route.PauseAlternative alternative) ->
+          alternative == Route.PauseAlternative.NOTHING ? "API" : "API, in a pause " + alternative;
       case Route.Records _ -> "records";
       case Route.WholeEngine _ -> "whole engine";
       case Route.Refused(String reason) -> "refused: " + reason;
@@ -129,7 +131,7 @@ typo/app/db               |                   | absent: isn't in this snapshot
     }
 
     @Override
-    public boolean uses(Engine engine) {
+    public boolean isMovedOrHasData(Engine engine) {
       return hasEngineAt(engine);
     }
   }

@@ -80,6 +80,10 @@ public final class FieldTrial {
   }
 
   private JsonElement unset() {
+    JsonElement given = sample.unset().orElse(Json.of()).get(field);
+    if (given != null) {
+      return given;
+    }
     if (schema.has("default")) {
       return schema.get("default");
     }

@@ -72,7 +72,9 @@ public final class FieldTrials {
     admin.post(
         "identity/oidc/key/key" + number, Json.of("algorithm", "ES256", "allowed_client_ids", "*"));
     for (String kind : List.of("assignment", "scope")) {
-      admin.post("identity/oidc/" + kind + "/" + List.of("one", "two", "three").get(number - 1));
+      admin.post(
+          "identity/oidc/" + kind + "/" + List.of("one", "two", "three").get(number - 1),
+          Json.of("template", "{\"claim%d\": 1}".formatted(number)));
     }
   }
 

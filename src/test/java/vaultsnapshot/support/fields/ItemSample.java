@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param then paths that get {@code base} afterwards
  * @param read the path that shows the item, if that is another one
  * @param path the path that {@code diff} prints, if that is another one
+ * @param unset the values that unset fields, where empty ones don't
  * @param name tells two samples of one kind apart
  */
 public record ItemSample(
@@ -29,6 +30,7 @@ public record ItemSample(
     List<String> then,
     Optional<String> read,
     Optional<String> path,
+    Optional<JsonObject> unset,
     Optional<String> name) {
   boolean isNamed() {
     return item.contains("{}");

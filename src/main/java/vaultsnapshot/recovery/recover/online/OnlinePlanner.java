@@ -255,6 +255,8 @@ public final class OnlinePlanner {
         compare(item);
       }
       noteEngine();
+      // The plan keeps no writes. Recovery reads these items again, compares them again, and runs
+      // the write of that comparison.
       sources.add(
           new ItemSource(
               kind == ApiKind.SYSTEM ? ItemSource.Turn.SYSTEM : ItemSource.Turn.ENGINES,

@@ -80,7 +80,11 @@ final class SystemItems implements ApiItems {
       } else if (name.startsWith("quotas/rate-limit/")) {
         receiver.accept(item(name, rateLimit(record.getValue())));
       } else {
-        receiver.accept(item(name, new JsonItem(record.getValue(), Fields.ofApi())));
+        // Only Vault's password policies have it.
+        List<String> optional =
+            source.products().toOpenBao() ? List.of() : List.of("entropy_source");
+        receiver.accept(
+            item(name, new JsonItem(record.getValue(), Fields.ofApi()).omitting(optional)));
       }
     }
   }

@@ -30,7 +30,9 @@ public record RecoveryRequest(
     /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
     EXACT,
     /** Let what was created again give way to the original, with the original's credentials. */
-    PREFER_ORIGINALS
+    PREFER_ORIGINALS,
+    /** The paths are those that a newer snapshot lacked, so {@link #WHOLE} may fit none of them. */
+    ONLY_REST
   }
 
   public boolean may(Permission permission) {
