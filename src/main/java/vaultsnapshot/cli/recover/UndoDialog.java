@@ -44,7 +44,7 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
       Optional<RecoveryRequest> request = undo.request();
       if (request.isEmpty()) {
         context.print(texts.nothingToUndo());
-        return true;
+        return !undo.leavesDamage();
       }
       PreparedRun run = PreparedRun.of(access, request.get(), file, from, cluster);
       cluster.deleteData();
@@ -71,7 +71,8 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
       return plan.obstacles().isEmpty()
           && plan.refusals().isEmpty()
           && plan.problems().isEmpty()
-          && plan.absent().isEmpty();
+          && plan.absent().isEmpty()
+          && !undo.leavesDamage();
     }
     pause.confirm(
         target,
@@ -86,7 +87,7 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
       result = undo.check(afterwards);
     }
     context.print(texts.whatStayed(result));
-    complete &= result.notBack().isEmpty() && plan.absent().isEmpty();
+    complete &= result.notBack().isEmpty() && plan.absent().isEmpty() && !undo.leavesDamage();
     if (complete) {
       context.print(texts.success());
     } else {

@@ -27,7 +27,13 @@ record UndoTexts(Undo undo, Instant from, Instant to) {
 
   private static final int MAX_LINE = 120;
 
+  private static final String NOT_UNDONE =
+      "Not undone, because that would lose later work. To undo one anyway, leave out TO, and add --path PATH";
+
   String nothingToUndo() {
+    if (!editedAgain().isEmpty()) {
+      return editedAgain() + "Nothing was changed.";
+    }
     return section("Stays", staying())
         + "There is nothing to undo between %s and %s.".formatted(from, to);
   }
@@ -108,25 +114,46 @@ record UndoTexts(Undo undo, Instant from, Instant to) {
 
   private Map<String, List<String>> staying() {
     Map<String, List<String>> lines = new TreeMap<>();
-    undo.staying()
-        .forEach((path, reason) ->
-            lines.put(
-                path,
-                List.of(
-                    switch (reason) {
-                      case EDITED_AGAIN -> "changed again after " + to;
-                      case ALREADY_DELETED -> "was already deleted at " + from;
-                    })));
+    undo.staying().forEach((path, reason) -> lines.put(path, whyItStays(path, reason)));
     if (undo.added() > 0) {
       lines.put("(added items: %d)".formatted(undo.added()), List.of());
     }
     return lines;
   }
 
+  private List<String> whyItStays(String path, Undo.Stay reason) {
+    if (reason == Undo.Stay.ALREADY_DELETED) {
+      return List.of("was already deleted at " + from);
+    }
+    List<String> remarks = new ArrayList<>(List.of("changed again after " + to));
+    undo.remainingAt(path)
+        .map(UndoTexts::detailsOf)
+        .filter(details -> !details.isEmpty())
+        .ifPresent(details -> remarks.add("still differs: " + String.join(", ", details)));
+    if (reason == Undo.Stay.KEEPS_NEW_ID) {
+      remarks.add(
+          "it keeps its new ID, so MFA, policies and groups that name the old one don't apply");
+    }
+    return remarks;
+  }
+
+  /** Repeats the items that were edited again, because the accident's changes stay in them too. */
+  String editedAgain() {
+    Map<String, List<String>> lines = new TreeMap<>();
+    undo.staying()
+        .forEach((path, reason) -> {
+          if (reason != Undo.Stay.ALREADY_DELETED) {
+            lines.put(path, whyItStays(path, reason));
+          }
+        });
+    return section(NOT_UNDONE, lines);
+  }
+
   /** Says what an attacker could still use. */
   String whatStayed(UndoResult result) {
     return section("Added since %s, and still there".formatted(from), details(result.added()))
         + section("Credentials that were changed since, and stay", details(result.newCredentials()))
+        + editedAgain()
         + "Issued since, and still there: secret IDs (%d) and tokens (%d). 'undo' doesn't lock an attacker out."
             .formatted(result.newSecretIds(), result.newTokens());
   }
@@ -141,15 +168,17 @@ record UndoTexts(Undo undo, Instant from, Instant to) {
         + "Not everything is undone, or works. The lines above say what is left.";
   }
 
-  private Map<String, List<String>> details(List<Change> changes) {
+  private static Map<String, List<String>> details(List<Change> changes) {
     Map<String, List<String>> lines = new TreeMap<>();
-    for (Change change : changes) {
-      List<String> details =
-          new ArrayList<>(change.kind() == Change.Kind.DELETED ? List.of("missing") : List.of());
-      details.addAll(DiffTexts.details(change));
-      lines.put(change.path(), details);
-    }
+    changes.forEach(change -> lines.put(change.path(), detailsOf(change)));
     return lines;
+  }
+
+  private static List<String> detailsOf(Change change) {
+    List<String> details =
+        new ArrayList<>(change.kind() == Change.Kind.DELETED ? List.of("missing") : List.of());
+    details.addAll(DiffTexts.details(change));
+    return details;
   }
 
   /** Returns a title and a line for each path, or an empty text if there is none. */

@@ -29,6 +29,7 @@ import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -47,11 +48,17 @@ public final class Undo {
   private final List<ChangedItem> chosen = new ArrayList<>();
   private final List<WantedPath> wanted = new ArrayList<>();
   private final Map<String, Stay> staying = new TreeMap<>();
+  private final Map<String, Change> remaining = new HashMap<>();
   private long added;
 
   /** Why a change isn't taken back. */
   public enum Stay {
     EDITED_AGAIN,
+    /**
+     * An entity or group was created again, and then edited. What names its old ID doesn't work.
+     */
+    KEEPS_NEW_ID,
+
     /** It is a KV secret that was deleted before the first snapshot. */
     ALREADY_DELETED
   }
@@ -96,7 +103,7 @@ public final class Undo {
     }
     chooseQuotasOfEngines(later.map(SnapshotDiff::items).orElse(List.of()));
     if (staying.containsValue(Stay.EDITED_AGAIN)) {
-      forgetWhatIsBack(compare(from, present));
+      noteWhatRemains(compare(from, present));
     }
   }
 
@@ -221,11 +228,18 @@ public final class Undo {
     }
   }
 
-  /** An earlier {@code undo} is an edit too. */
-  private void forgetWhatIsBack(SnapshotDiff untilNow) {
-    Set<String> different =
-        untilNow.changes().stream().map(Change::path).collect(Collectors.toSet());
-    staying.keySet().retainAll(different);
+  /** An earlier {@code undo} is an edit too, after which nothing remains. */
+  private void noteWhatRemains(SnapshotDiff untilNow) {
+    for (ChangedItem item : untilNow.items()) {
+      Change change = item.change();
+      if (staying.containsKey(change.path())) {
+        remaining.putIfAbsent(change.path(), change);
+        if (change.createdAgain() && item.source().type().form() == RecordType.Form.IDENTITIES) {
+          staying.put(change.path(), Stay.KEEPS_NEW_ID);
+        }
+      }
+    }
+    staying.keySet().retainAll(remaining.keySet());
   }
 
   /** Returns nothing if there is nothing to take back. */
@@ -233,12 +247,8 @@ public final class Undo {
     if (wanted.isEmpty()) {
       return Optional.empty();
     }
-    // A recovered entity mustn't join a group that is meant to stay as it is.
-    List<String> untouched = new ArrayList<>();
-    choice.excluded().forEach(path -> untouched.add(base + path));
-    staying.keySet().stream()
-        .filter(path -> !path.endsWith("/"))
-        .forEach(path -> untouched.add(base + path));
+    // A recovered entity joins its groups again, also those that stay as they are otherwise.
+    List<String> untouched = choice.excluded().stream().map(base::concat).toList();
     return Optional.of(
         new RecoveryRequest(
             api,
@@ -251,6 +261,16 @@ public final class Undo {
   /** Returns the changes that aren't taken back, apart from additions. */
   public Map<String, Stay> staying() {
     return Collections.unmodifiableMap(staying);
+  }
+
+  /** Returns how an item that was edited again differs from the first snapshot now. */
+  public Optional<Change> remainingAt(String path) {
+    return Optional.ofNullable(remaining.get(path));
+  }
+
+  /** Returns whether something stays that leaves other items broken. */
+  public boolean leavesDamage() {
+    return staying.containsValue(Stay.KEEPS_NEW_ID);
   }
 
   /** Returns the number of added items among the chosen changes. */

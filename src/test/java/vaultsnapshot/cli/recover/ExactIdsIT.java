@@ -497,6 +497,23 @@ final class ExactIdsIT {
   }
 
   @Test
+  void planRefusesATakenNameAndWholeHidesNoRefusal() {
+    String id = vault.identity("entity", "max", "{}");
+    String before = vault.snapshot();
+    vault.write("identity/entity/id/" + id, "{'name':'max-old'}");
+    vault.identity("entity", "max", "{}");
+
+    assertThat(
+            output(
+                vault.recover(
+                    before, "identity/entity/name/max", "--exact", "--overwrite", "--dry-run"),
+                3))
+        .contains("Rename that one first");
+    assertThat(output(vault.recover(before, "sys/audit/file", "--whole"), 3))
+        .contains("enable it yourself");
+  }
+
+  @Test
   void terminalOffersThePause() throws Exception {
     String id = vault.identity("group", "offered", "{}");
     String before = vault.snapshot();

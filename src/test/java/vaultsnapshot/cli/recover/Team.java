@@ -89,6 +89,8 @@ final class Team {
           .as(path)
           .isTrue();
     }
+    // Terraform can't destroy an engine whose leases need a connection that it has deleted.
+    vault.write("sys/leases/revoke-prefix/database/creds", "{'sync':true}");
     JsonObject halfLogin = vault.logIn("auth/userpass/login/" + name, "{'password':'secret'}");
     assertThat(halfLogin.get("client_token").getAsString()).as("token without a code").isEmpty();
     as(authenticator.finish(vault.admin(), halfLogin))

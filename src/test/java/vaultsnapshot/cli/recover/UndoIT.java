@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.io.IOException;
@@ -285,6 +286,45 @@ final class UndoIT {
     output(vault.undo(from, to), 0);
     List.of("one", "two").forEach(method -> vault.logIn("auth/" + method + "/login/old", PASSWORD));
     assertThat(vault.read("sys/quotas/rate-limit/one", "path")).isEqualTo("auth/one/");
+  }
+
+  @Test
+  void laterWorkOnIdentitiesIsNeitherLostNorHidesDamage() {
+    List<String> people = List.of("rejoins", "locked-out");
+    people.forEach(name -> vault.write("auth/userpass/users/" + name, PASSWORD));
+    people.forEach(name -> vault.alias(vault.identity("entity", name, "{}"), userpass, name));
+    vault.identity("group", "edited", "{'member_entity_ids':'%s'}", vault.id("entity", "rejoins"));
+    vault.identity("group", "new-id", "{}");
+    String from = vault.snapshot();
+    vault.delete(
+        "identity/entity/name/rejoins",
+        "identity/entity/name/locked-out",
+        "identity/group/name/new-id");
+    vault.identity("group", "new-id", "{}");
+    String to = vault.snapshot();
+    vault.write("identity/group/name/edited", "{'policies':'later'}");
+    vault.write("identity/group/name/new-id", "{'policies':'later'}");
+    vault.write(
+        "identity/entity/id/"
+            + vault
+                .logIn("auth/userpass/login/locked-out", PASSWORD)
+                .get("entity_id")
+                .getAsString(),
+        "{'disabled':true}");
+
+    assertThat(output(vault.undo(from, to, "--path", "identity/group/name/new-id"), 3))
+        .contains("Not undone", "still differs: created again", "it keeps its new ID");
+    assertThat(output(vault.undo(from, to, "--exclude", "identity/group/name/new-id"), 3))
+        .contains("that entity was disabled or got")
+        .doesNotContain("Undone.");
+    assertThat(output(vault.recover(from, "identity/entity/name/locked-out"), 3))
+        .contains("belongs to the disabled entity");
+
+    assertThat(
+            Json.texts(vault.logIn("auth/userpass/login/rejoins", PASSWORD), "identity_policies"))
+        .containsExactly("later");
+    assertThatThrownBy(() -> vault.logIn("auth/userpass/login/locked-out", PASSWORD))
+        .hasMessageContaining("403");
   }
 
   @Test

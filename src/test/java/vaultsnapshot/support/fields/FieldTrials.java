@@ -110,6 +110,9 @@ public final class FieldTrials {
   private List<FieldTrial> create(ItemSample sample) {
     List<FieldTrial> trials = new ArrayList<>();
     Map<String, JsonObject> fields = api.fieldsOf(sample.kind());
+    if (!sample.ifField().stream().allMatch(fields::containsKey)) {
+      return trials;
+    }
     String shared = sample.isNamed() && !fields.isEmpty() ? newEngine(sample, "") : "";
     fields.forEach((field, schema) -> {
       String name = (sample.name().orElse("") + field).replace("_", "").toLowerCase(Locale.ROOT);

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param read the path that shows the item, if that is another one
  * @param path the path that {@code diff} prints, if that is another one
  * @param unset the values that unset fields, where empty ones don't
+ * @param ifField a field that the product must have for this sample
  * @param name tells two samples of one kind apart
  */
 public record ItemSample(
@@ -31,6 +32,7 @@ public record ItemSample(
     Optional<String> read,
     Optional<String> path,
     Optional<JsonObject> unset,
+    Optional<String> ifField,
     Optional<String> name) {
   boolean isNamed() {
     return item.contains("{}");

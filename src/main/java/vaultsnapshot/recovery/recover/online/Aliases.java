@@ -43,8 +43,11 @@ final class Aliases {
       JsonObject same = present.remove(alias.login());
       String shown = names.showAlias(alias.login());
       if (same == null) {
-        Optional<String> owner =
-            findOwner(alias, isGroup).flatMap(other -> Json.text(other, "name"));
+        Optional<JsonObject> holder = findOwner(alias, isGroup);
+        Optional<String> owner = holder.flatMap(other -> Json.text(other, "name"));
+        if (holder.isPresent() && !isGroup) {
+          requireNotDisabled(holder.get(), shown);
+        }
         changes.add(owner.map(name -> takeBack(shown, name)).orElse("add the alias " + shown));
         takesFromOthers |= owner.filter(name -> isGroup || !Identity.isGenerated(name)).isPresent();
         adds = true;
@@ -61,8 +64,18 @@ final class Aliases {
     return adds ? difference.marked(Difference.Mark.NEW_ID) : difference;
   }
 
+  /** Somebody can have disabled the entity that a login has created, to lock its user out. */
+  private static void requireNotDisabled(JsonObject entity, String alias)
+      throws ExplainedException {
+    if (Json.flag(entity, "disabled").orElse(false)) {
+      throw new ExplainedException(
+          "Its alias %s belongs to the disabled entity %s now, so that user could log in again. If you want that, first enable or delete that entity."
+              .formatted(alias, Json.line(entity, "name").orElse("")));
+    }
+  }
+
   private static String takeBack(String alias, String owner) {
-    return "take back the alias %s, which %s has now"
+    return "take back the alias %s, which %s has now; its logins lose that one's groups, policies and MFA"
         .formatted(
             alias, Identity.isGenerated(owner) ? "the automatically created " + owner : owner);
   }

@@ -112,7 +112,9 @@ public final class PausedRestore {
     Optional<Exception> failure = Optional.empty();
     try {
       listener.reached(Stage.PAUSING);
-      pause.begin(cluster.data("").within(ANSWER_LIMIT));
+      // The cluster's own rate limits can refuse the first request. Afterwards, its paths are
+      // exempt.
+      pause.begin(beforePause.data("").within(ANSWER_LIMIT));
       sendUntilQuiet(pause, options, polling, tick);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());

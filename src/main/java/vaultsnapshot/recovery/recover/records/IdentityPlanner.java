@@ -124,6 +124,12 @@ final class IdentityPlanner {
         .toList();
   }
 
+  private boolean isCreatedByLogin(Identity holder) {
+    return holder.isEntity()
+        && Identity.isGenerated(holder.name())
+        && old.get(holder.id()).isEmpty();
+  }
+
   /** Returns whether a login has created an entity since, and nothing else would miss it. */
   private boolean hasNothingElse(Identity holder, Identity wanted)
       throws IOException, InterruptedException {
@@ -136,10 +142,16 @@ final class IdentityPlanner {
   }
 
   private boolean needsRecords(IdentityReturn item, Difference difference) {
+    // The API would not see what this planner refuses.
+    if (difference.state() == State.FINAL) {
+      return true;
+    }
     if (!Decision.of(difference, selection.names(item.path()), request.overwrite()).writes()) {
       return false;
     }
-    if (item.present().isEmpty() || item.isCreatedAgain() || item.oldCredentials()) {
+    boolean isNameTaken =
+        !now.namesakeOf(item.old()).stream().allMatch(other -> other.id().equals(item.old().id()));
+    if (item.present().isEmpty() || item.isCreatedAgain() || item.oldCredentials() || isNameTaken) {
       return true;
     }
     Set<String> aliasIds =
@@ -157,8 +169,15 @@ final class IdentityPlanner {
             "remove %s, which a login has created with its alias; the tokens of that entity stop working"
                 .formatted(holder.name()));
       } else if (!item.present().equals(Optional.of(holder))) {
-        remarks.add("take back an alias that %s has now".formatted(holder.name()));
-        takesFromOthers |= !holder.isFromLogin();
+        if (isCreatedByLogin(holder)) {
+          return Difference.because(
+              "A login has created %s with its alias, and that entity was disabled or got policies, groups, aliases or MFA since. The user's logins would lose that. Note it down, delete that entity, run this command again, and set it again."
+                  .formatted(holder.name()));
+        }
+        remarks.add(
+            "take back an alias that %s%s has now"
+                .formatted(holder.isDisabled() ? "the disabled " : "", holder.name()));
+        takesFromOthers |= !holder.isFromLogin() || holder.isDisabled();
       }
     }
     List<String> groups = groupsToJoin(item).stream().map(Identity::name).sorted().toList();
@@ -295,7 +314,7 @@ final class IdentityPlanner {
     for (IdentityReturn item : refused) {
       pause.refuse(
           item.path(),
-          "Another one has its name now. Rename that one first, or recover it in the same run.");
+          "Another one has its name now. Rename that one first. If the snapshot has that one too, you can instead add its old path.");
     }
     return !refused.isEmpty();
   }
