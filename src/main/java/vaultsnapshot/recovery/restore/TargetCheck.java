@@ -9,6 +9,7 @@ import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -99,8 +100,16 @@ public enum TargetCheck {
       // The server's access has worked for the fresh snapshot. The user's may only decrypt.
       made.fresh().seal(new byte[1]);
     } else if (!target.seal().hasEnteredKeys()) {
-      // No request tries the seal at once, but each snapshot needs it at its end.
+      trySeal(cluster);
+    }
+  }
+
+  /** No request tries the seal at once, but each snapshot needs it at its end. */
+  private static void trySeal(VaultSession cluster) throws IOException, InterruptedException {
+    try {
       cluster.downloadTo(OutputStream.nullOutputStream(), _ -> {});
+    } catch (VaultException refusedOrCut) {
+      // That says nothing about the seal, and --no-backup is for a cluster that sends no snapshot.
     }
   }
 
