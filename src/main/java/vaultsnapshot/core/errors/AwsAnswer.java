@@ -7,6 +7,11 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /** An error that an AWS service returned. The SDK has null for each part that is missing. */
 public record AwsAnswer(AwsServiceException error) {
+  private static final String REQUEST_ID = "request id ";
+
+  /** Matches the part of {@link #describe} that is another one each time. */
+  public static final String REQUEST_ID_PATTERN = REQUEST_ID + "[^);, ]*";
+
   /** Returns the error code, or for example {@code HTTP 403}, because answers to HEAD have none. */
   public String code() {
     return sentCode().orElse("HTTP " + error.statusCode());
@@ -32,6 +37,6 @@ public record AwsAnswer(AwsServiceException error) {
     String message = message().isBlank() ? "" : " '" + message() + "'";
     String status = sentCode().isEmpty() ? "" : "HTTP " + error.statusCode() + ", ";
     String requestId = Optional.ofNullable(error.requestId()).orElse("none");
-    return code() + message + " (" + status + "request id " + requestId + ")";
+    return code() + message + " (" + status + REQUEST_ID + requestId + ")";
   }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.telemetry.Log;
@@ -35,7 +36,7 @@ final class ProblemList {
    */
   void add(String subject, String message) {
     // S3's messages contain the id of the request, which is always another one.
-    String id = subject + ": " + message.replaceAll("request id [^);, ]*", "");
+    String id = subject + ": " + message.replaceAll(AwsAnswer.REQUEST_ID_PATTERN, "");
     if (problems.put(id, new Problem(subject, message)) == null) {
       log.warn(
           "Audit found a problem",

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.stack.status.Problem.Severity;
@@ -32,7 +33,7 @@ public record Health(String state, Optional<Instant> time, List<Problem> problem
 
   /** Several columns can fail for one reason, which people should read only once. */
   private static String withoutRequestId(String message) {
-    return message.replaceAll(", request id [^);, ]*", "");
+    return message.replaceAll(", " + AwsAnswer.REQUEST_ID_PATTERN, "");
   }
 
   /** A failure makes only this column unknown, so that people still see the others. */
