@@ -76,7 +76,7 @@ public final class Undo {
       OpenSnapshot from,
       Optional<OpenSnapshot> to,
       OpenSnapshot present)
-      throws IOException {
+      throws IOException, InterruptedException {
     this.api = api;
     this.base = api.namespace().isEmpty() ? "" : api.namespace() + "/";
     this.choice = choice;
@@ -103,7 +103,7 @@ public final class Undo {
     }
     chooseQuotasOfEngines(later.map(SnapshotDiff::items).orElse(List.of()));
     if (staying.containsValue(Stay.EDITED_AGAIN)) {
-      noteWhatRemains(compare(from, present));
+      noteWhatRemains(present);
     }
   }
 
@@ -229,10 +229,11 @@ public final class Undo {
   }
 
   /** An earlier {@code undo} is an edit too, after which nothing remains. */
-  private void noteWhatRemains(SnapshotDiff untilNow) {
-    for (ChangedItem item : untilNow.items()) {
+  private void noteWhatRemains(OpenSnapshot present) throws IOException, InterruptedException {
+    for (ChangedItem item : compare(from, present).items()) {
       Change change = item.change();
-      if (staying.containsKey(change.path())) {
+      if (staying.containsKey(change.path())
+          && !KvHistory.isBack(item, base + change.path(), from, present)) {
         remaining.putIfAbsent(change.path(), change);
         if (change.createdAgain() && item.source().type().form() == RecordType.Form.IDENTITIES) {
           staying.put(change.path(), Stay.KEEPS_NEW_ID);

@@ -183,7 +183,8 @@ final class UndoIT {
         .isEqualTo(Product.chosen() == Product.OPENBAO);
 
     assertThat(output(vault.undo(from, to), 0))
-        .doesNotContain("Pausing", "Comes back", "Goes back");
+        .contains("secret/edited-again")
+        .doesNotContain("Pausing", "Comes back", "Goes back", "secret/wrong");
     for (LocalNode standby : vault.cluster().standbys()) {
       standby.kill();
       vault.cluster().startNode(standby);
