@@ -73,7 +73,7 @@ final class RecoverEnginesIT {
     api.post("transit/keys/payments");
     String newest = encrypt("payments", "newest");
     recover(cli, "transit/keys/payments", file, "yes", "--overwrite");
-    assertThat(cli.err()).contains("never replaces keys", "add --to with a new path");
+    assertThat(cli.err()).contains("another key with this name", "with --to");
     assertThat(decrypt("payments", newest)).isEqualTo("newest");
     recover(cli, "transit/keys/payments", file, "yes", "--to", "transit/keys/payments-old");
     assertThat(decrypt("payments-old", first)).isEqualTo("first");
