@@ -112,7 +112,7 @@ final class RecoverEverythingIT {
     assertThat(result.out())
         .contains("kv2/empty: Vault will delete it after 8760h", "type its path:\n  kv2/")
         .containsSubsequence(
-            "Recovered", "older versions", "were deleted at that time", "wrapping key", "IDs");
+            "Recovered", "older versions", "were deleted at that time", "IDs", "wrapping key");
     assertThat(everything.differences(cluster.admin()))
         .filteredOn(difference -> paths.stream().anyMatch((difference.path() + "/")::startsWith))
         .filteredOn(difference ->
