@@ -222,6 +222,11 @@ final class CertificateAuthorities {
   }
 
   private LiveComparison compare(StoredIssuer issuer) throws IOException, InterruptedException {
+    // A standby of OpenBao can have answered before it got the last write.
+    Optional<String> id = liveId(issuer.id());
+    if (id.isPresent()) {
+      readLiveIssuer(id.get());
+    }
     return new LiveComparison(differenceOf(issuer), () -> write(issuer));
   }
 
