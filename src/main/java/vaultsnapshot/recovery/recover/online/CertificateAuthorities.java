@@ -298,11 +298,12 @@ final class CertificateAuthorities {
     // The API replaces all settings of an issuer.
     JsonObject settings = issuer.settings(recordOf(issuer), products.toOpenBao());
     settings.asMap().putAll(Json.of("manual_chain", liveChain(issuer)).asMap());
-    String keyId = text(live.write("issuer/" + id, settings), "key_id");
+    JsonObject written = live.write("issuer/" + id, settings);
+    liveIssuers.put(issuer.certificate(), written);
+    String keyId = text(written, "key_id");
     if (issuer.revoked().orElse(false)) {
       live.write("issuer/" + id + "/revoke", Json.of());
     }
-    readLiveIssuer(id);
     if (hasNoDefault
         && text(oldDefaults(), "default").equals(issuer.id())
         && !hasForeignDefault()) {
