@@ -5,7 +5,8 @@ import java.time.Instant;
 
 /**
  * The times at which an invocation must stop by itself. At its timeout, Lambda kills the function
- * without running its finally blocks.
+ * without running its finally blocks. So a backup stops up to 30 seconds earlier. It needs this
+ * time to abort the upload, revoke the token and report the failure.
  *
  * @param work when to stop the backup or the audit
  * @param cleanUp when the clean-up must end, so that the failure can be reported

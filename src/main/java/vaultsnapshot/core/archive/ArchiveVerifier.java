@@ -11,7 +11,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import vaultsnapshot.core.stream.Crc32c;
 
-/** Verifies a snapshot archive while it streams. */
+/**
+ * Verifies a snapshot archive while it streams. It rejects missing files, wrong hashes and trailing
+ * bytes.
+ *
+ * <p>It accepts files that it doesn't know, because an upgrade of Vault may add some, and that must
+ * not stop the backups. A backup lists them in its receipt, and logs a warning.
+ */
 public final class ArchiveVerifier {
   private static final int MAX_UNKNOWN_CONTENT = 20;
 

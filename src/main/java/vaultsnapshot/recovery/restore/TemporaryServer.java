@@ -39,6 +39,10 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 /**
  * A server on this machine that contains a snapshot and contacts no other system. Closing it ends
  * its process and deletes its data.
+ *
+ * <p>It listens only on this machine. The snapshot is rewritten without everything that could
+ * contact other systems, because old leases would make the server delete the original's database
+ * users.
  */
 public final class TemporaryServer implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);

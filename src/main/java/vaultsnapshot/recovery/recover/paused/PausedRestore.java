@@ -82,6 +82,7 @@ public final class PausedRestore {
 
   public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
     this.beforePause = cluster;
+    // The pause itself sets the quota that refuses requests, so waiting for it would be in vain.
     this.cluster = cluster.with(RateLimitWait.none());
     this.plan = plan;
     this.listener = listener;
