@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -21,31 +22,39 @@ import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 import vaultsnapshot.support.servers.function.FunctionOptions;
 import vaultsnapshot.support.servers.function.FunctionProcess;
 import vaultsnapshot.support.servers.function.SamCli;
 
 /**
- * Backs up a real OpenBao, destroys a secret, and recovers it from the snapshot. {@code ./demo}
+ * Backs up a real OpenBao, recovers a destroyed secret, and undoes an accident. {@code ./demo}
  * builds and runs it.
  */
 public final class Demo {
   private static final String BUCKET = "vault-snapshots";
   private static final String CLUSTER = "demo";
   private static final String SECRET = "secret/app/db";
+  private static final List<String> POLICIES = List.of("mailer", "web");
   private static final String VARIABLES_FILE = "target/demo-env.json";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final LocalCluster vault;
   private final BaoApi admin;
-  private final Path caFile;
+  private final CommandLineProcess command;
 
   private Demo(LocalCluster vault, WorkFolder folder) {
     this.vault = vault;
     this.admin = vault.admin();
-    this.caFile = folder.resolve("ca.pem");
-    vault.ca().writePem(caFile);
+    Map<String, String> environment =
+        Map.of(
+            "VAULT_ADDR", vault.vaultAddress(),
+            "VAULT_CACERT", vault.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN", vault.keys().rootToken(),
+            "SNAPSHOT_BUCKET", BUCKET,
+            "CLUSTER_NAME", CLUSTER);
+    this.command = new CommandLineProcess(folder.resolve(""), environment);
   }
 
   /** Runs the demo. With {@code --sam-local}, SAM CLI runs the function in Docker. */
@@ -55,6 +64,7 @@ public final class Demo {
     try (LocalCluster vault = LocalCluster.start(1);
         WorkFolder folder = WorkFolder.temporary("demo")) {
       Demo demo = new Demo(vault, folder);
+      demo.writePolicies();
       demo.writeSecret();
       Map<String, String> environment = demo.install();
       show(
@@ -62,7 +72,8 @@ public final class Demo {
               ? demo.backUpWithSam(environment)
               : backUp(environment));
       demo.destroySecret();
-      demo.recover(folder);
+      demo.recover();
+      demo.undoAccident();
       say("");
       say("Done in " + Duration.between(start, Instant.now()).toSeconds() + " seconds.");
     }
@@ -70,8 +81,17 @@ public final class Demo {
     System.exit(0);
   }
 
+  private void writePolicies() {
+    JsonObject policy = new JsonObject();
+    policy.addProperty("policy", "path \"secret/data/app/*\" { capabilities = [\"read\"] }");
+    POLICIES.forEach(name -> admin.post("sys/policies/acl/" + name, policy));
+  }
+
   private void writeSecret() {
     admin.post("sys/mounts/secret", json("{\"type\": \"kv\", \"options\": {\"version\": \"2\"}}"));
+    // A new engine refuses requests until it has set up its versions.
+    Waiting.until(
+        "the KV engine", TIMEOUT, () -> admin.statusOf("secret/config").equals(Optional.of(200)));
     admin.post("secret/data/app/db", json("{\"data\": {\"password\": \"correct horse\"}}"));
     say("");
     say("$ vault kv put " + SECRET + " password='correct horse'");
@@ -142,33 +162,42 @@ public final class Demo {
     say("Vault can't bring this secret back. The snapshot shows what is missing, and has it:");
   }
 
-  private void recover(WorkFolder folder) {
-    ClusterKeys keys = vault.keys();
-    List<String> answers = new ArrayList<>(keys.unsealKeys().subList(0, keys.threshold()));
-    answers.add("yes");
-    Map<String, String> environment =
-        Map.of(
-            "VAULT_ADDR", vault.vaultAddress(),
-            "VAULT_CACERT", caFile.toString(),
-            "VAULT_TOKEN", keys.rootToken(),
-            "SNAPSHOT_BUCKET", BUCKET,
-            "CLUSTER_NAME", CLUSTER);
-    CommandLineProcess command = new CommandLineProcess(folder.resolve(""), environment);
-    say("");
-    say("$ vault-snapshot diff newest");
-    Result changes = command.answer(answers, "diff", "newest");
+  private void recover() {
+    Result changes = type("diff", "newest");
     if (!changes.out().equals("- " + SECRET + "\n")) {
       throw new IllegalStateException("diff failed: " + changes.out() + changes.err());
     }
-    say((changes.out() + changes.err().lines().toList().getLast()).indent(2).stripTrailing());
-    say("");
-    say("$ vault-snapshot recover " + SECRET);
-    Result result = command.answer(answers, "recover", SECRET);
-    say((result.err() + result.out()).strip().indent(2).stripTrailing());
+    print(changes.out() + changes.err().lines().toList().getLast());
+    Result result = type("recover", SECRET);
+    print(result.err() + result.out());
     say("");
     say("$ vault kv get -field=password " + SECRET);
     JsonObject data = admin.get("secret/data/app/db").data().getAsJsonObject("data");
     say(text(data, "password"));
+  }
+
+  private void undoAccident() {
+    POLICIES.forEach(name -> admin.delete("sys/policies/acl/" + name));
+    say("");
+    say("A wrong 'terraform apply' deletes two policies. One command takes it back:");
+    Result result = type("undo", "newest", "--confirm", vault.leader().address().getHost());
+    print(result.err() + result.out());
+    // This fails if one of them is still missing.
+    POLICIES.forEach(name -> admin.get("sys/policies/acl/" + name));
+  }
+
+  /** Shows and runs a command. It gets the unseal keys, and then a yes. */
+  private Result type(String... arguments) {
+    ClusterKeys keys = vault.keys();
+    List<String> answers = new ArrayList<>(keys.unsealKeys().subList(0, keys.threshold()));
+    answers.add("yes");
+    say("");
+    say("$ vault-snapshot " + String.join(" ", arguments));
+    return command.answer(answers, arguments);
+  }
+
+  private static void print(String output) {
+    say(output.strip().indent(2).stripTrailing());
   }
 
   private static JsonObject json(String text) {
