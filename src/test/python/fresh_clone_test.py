@@ -24,8 +24,11 @@ class FreshCloneTest(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
 
-    def test_readme_is_short(self) -> None:
-        self.assertLessEqual(len((ROOT / "README.md").read_text().split()), 800)
+    def test_pages_that_the_code_names_exist(self) -> None:
+        for source in (*ROOT.glob("src/main/java/**/*.java"), *ROOT.glob("src/main/assembly/*"), *ROOT.glob("*.yaml")):
+            for page in re.findall(r"docs/[\w/-]+[.]md", source.read_text()):
+                with self.subTest(source=source.name, page=page):
+                    self.assertTrue((ROOT / page).is_file())
 
     def test_links_lead_to_pages_and_headings(self) -> None:
         for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")):

@@ -65,8 +65,8 @@ final class DeployIT {
   @BeforeAll
   static void deploy() throws Exception {
     readme = Page.read("README.md").section("Deploy").commands().lines().toList();
-    assertThat(readme).hasSize(6);
-    stack = new DeployedStack(readme.subList(0, 4));
+    assertThat(readme).hasSize(8);
+    stack = new DeployedStack(String.join("\n", readme.subList(0, 6)));
     for (String name : List.of("Snapshot", "Audit")) {
       GuardedAws guard =
           new GuardedAws(
@@ -94,7 +94,7 @@ final class DeployIT {
   @Test
   @Order(1)
   void readmeEndsWithAHealthyCluster() throws Exception {
-    String check = readme.get(4);
+    String check = readme.get(6);
     assertThat(run(check))
         .containsPattern("minutes.\\s+failed +alarm mail +you@example.com gets no alarms yet")
         .contains("exit 1");
@@ -116,7 +116,7 @@ final class DeployIT {
     assertThat(screen).contains("All is well.", "exit 0");
     assertThat(screen.lines()).hasSizeLessThan(16);
 
-    String byHand = Page.read("docs/operations.md").command("./vault-snapshot backup");
+    String byHand = Page.read("docs/backup.md").command("./vault-snapshot backup");
     assertThat(run(byHand + "\n./vault-snapshot list"))
         .containsPattern("verified .*-before-upgrade.snap");
     String export =
@@ -129,7 +129,7 @@ final class DeployIT {
   @Test
   @Order(2)
   void documentedRestoreTestIsRecordedAndPrintsNoSecret() throws Exception {
-    String job = Page.read("docs/status.md").blocks("crontab").lines().toList().getLast();
+    String job = Page.read("docs/restore-test.md").blocks("crontab").lines().toList().getLast();
     stack.writeSecret("canary", "the-canary-value");
     stack.invoke("SnapshotFunction", "{}");
     String command =
@@ -254,6 +254,15 @@ final class DeployIT {
   }
 
   @Test
+  void functionIsInTheSubnetsOfTheReadme() {
+    assertThat(
+            stack.aws(
+                "lambda get-function-configuration --query VpcConfig --function-name "
+                    + stack.physicalId("SnapshotFunction")))
+        .contains("subnet-", "sg-");
+  }
+
+  @Test
   void variablesForLocalRunsAreAbsent() {
     assertThat(
             stack.aws(
@@ -265,10 +274,10 @@ final class DeployIT {
 
   @Test
   void samFindsTheStackWithoutItsName() throws Exception {
-    Page operations = Page.read("docs/operations.md");
-    assertThat(stack.sam(operations.command("sam remote invoke"))).contains("\"checked\"");
+    Page alarms = Page.read("docs/alarms.md");
+    assertThat(stack.sam(alarms.command("sam remote invoke"))).contains("\"checked\"");
     // The command fails if it doesn't find the stack.
-    stack.sam(operations.command("sam logs"));
+    stack.sam(alarms.command("sam logs"));
   }
 
   @Test
@@ -293,26 +302,24 @@ final class DeployIT {
   @Tag("vault")
   void documentedCommandsWork(@TempDir Path folder) throws Exception {
     Page manual = Page.read("docs/manual-setup.md");
-    Page operations = Page.read("docs/operations.md");
-    String storeLogin = manual.section("2.").commands();
     String commands =
         String.join(
             "",
             Shell.awsCli(stack.aws()),
             "vault() { '%s' \"$@\"; }\n".formatted(InstalledTools.openBao()),
-            // The stack is already deployed, and the other tests need it and its secret.
-            "sam() { :; }\nSTACK=another\n",
+            // The other tests need the stack's secret.
+            "STACK=another\n",
             manual.section("1.").commands(),
-            storeLogin,
-            storeLogin.substring(0, storeLogin.indexOf("aws secretsmanager")),
-            operations.section("Replace the login").commands(),
-            Page.read("docs/install.md")
-                .section("Uninstall")
+            manual.section("2.").commands(),
+            Page.read("docs/login.md")
+                .section("Replace the login")
                 .commands()
-                .replace("vault-snapshot", "another"),
+                .replace("STACK=vault-snapshot", "STACK=another"),
+            // The new secret ID works, and the secret still has its CA.
+            "aws secretsmanager get-secret-value --secret-id another --query SecretString --output text | jq 'select(.ca_cert) | {role_id, secret_id}' | vault write auth/approle/login -\n",
+            Page.read("docs/uninstall.md").section("3.").commandBlocks().getLast(),
             "vault auth disable approle\n",
-            operations.section("Variables").commands(),
-            operations.section("With the AWS CLI").commands(),
+            Page.read("docs/backup.md").section("With the AWS CLI").commands(),
             "jq . answer.json\n");
     Files.createSymbolicLink(
         folder.resolve("events"), InstalledTools.projectFolder().resolve("events"));

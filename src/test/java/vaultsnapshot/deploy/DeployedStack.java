@@ -41,8 +41,8 @@ final class DeployedStack implements AutoCloseable {
   private final Map<String, String> environment;
   private final Map<String, String> physicalIds;
 
-  /** Types these commands, which must end with {@code sam deploy}. */
-  DeployedStack(List<String> commands) throws IOException, InterruptedException {
+  /** Types the README's commands, from its {@code export} to {@code sam deploy}. */
+  DeployedStack(String commands) throws IOException, InterruptedException {
     // Maven can need this machine's variables.
     environment = new HashMap<>(System.getenv());
     environment.keySet().removeIf(name -> name.matches("(AWS|VAULT|BAO|SAM)_.*"));
@@ -50,14 +50,17 @@ final class DeployedStack implements AutoCloseable {
     environment.put("HOME", folder.path().toString());
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("VAULT_ADDR", cluster.vaultAddress());
-    environment.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    environment.put(
+        "VAULT_CACERT", cluster.ca().writePem(folder.resolve("vault-ca.pem")).toString());
     environment.put("AWS_ENDPOINT_URL", endpoint());
     environment.put("AWS_ENDPOINT_URL_S3", endpoint());
     environment.put("AWS_CA_BUNDLE", aws.caFile().toString());
     environment.put("SAM_CLI_TELEMETRY", "0");
     writeProject();
-    for (String command : commands) {
-      type(command);
+    List<String> lines = withLocalNames(commands).replace("\\\n", "").lines().toList();
+    // Each command gets its own shell, and so its own time limit.
+    for (String command : lines.subList(1, lines.size())) {
+      type(lines.getFirst() + "\n" + command);
     }
     physicalIds = physicalIds(NAME);
     parameters.put("ClusterName", "production");
@@ -68,6 +71,23 @@ final class DeployedStack implements AutoCloseable {
     parameters.put("AlarmEmail", "you@example.com");
     addLifecycleRules();
     addEncryption();
+  }
+
+  /** Puts the cluster's address and a new VPC in the place of the README's examples. */
+  private String withLocalNames(String commands) {
+    String create = "ec2 create-%s --output text --query %s";
+    String vpc = aws(create.formatted("vpc --cidr-block 10.0.0.0/16", "Vpc.VpcId"));
+    String subnet =
+        aws(create.formatted("subnet --cidr-block 10.0.0.0/24 --vpc-id " + vpc, "Subnet.SubnetId"));
+    String group =
+        aws(
+            create.formatted(
+                "security-group --group-name function --description function --vpc-id " + vpc,
+                "GroupId"));
+    return commands
+        .replace("https://vault.example.com:8200", cluster.vaultAddress())
+        .replace("subnet-0a1b,subnet-2c3d", subnet)
+        .replace("sg-4e5f", group);
   }
 
   /** LocalStack ignores the lifecycle rules of a bucket in a template. */

@@ -273,7 +273,7 @@ final class StatusIT {
     try (StandInStack stack = new StandInStack(Map.of())) {
       List<JsonObject> statements =
           new ArrayList<>(policyOfPage("docs/status.md", "Permissions", stack).identity());
-      statements.addAll(policyOfPage("docs/status.md", "Test restores", stack).identity());
+      statements.addAll(policyOfPage("docs/restore-test.md", "Test restores", stack).identity());
       try (GuardedCommands job = new GuardedCommands(new Policies(statements, List.of()))) {
         job.variables.putAll(
             Map.of(

@@ -2,6 +2,8 @@ package vaultsnapshot.docs;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,9 +17,20 @@ public record Page(String text) {
     return new Page(Files.readString(InstalledTools.projectFolder().resolve(file)));
   }
 
+  /** Returns the paths of the pages in one of the project's folders. */
+  public static List<String> allIn(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(InstalledTools.projectFolder().resolve(folder))) {
+      return files
+          .map(file -> folder + "/" + file.getFileName())
+          .filter(page -> page.endsWith(".md"))
+          .sorted()
+          .toList();
+    }
+  }
+
   /** Returns the section whose heading begins with this text. */
   public Page section(String heading) {
-    return Stream.of(text.split("(?m)^##+ "))
+    return Stream.of(text.split("(?m)^#+ "))
         .filter(section -> section.startsWith(heading))
         .map(Page::new)
         .findFirst()
@@ -27,6 +40,11 @@ public record Page(String text) {
   /** Returns all commands for a shell. */
   public String commands() {
     return blocks("sh");
+  }
+
+  /** Returns the commands for a shell, one text for each code block. */
+  public List<String> commandBlocks() {
+    return eachBlock("sh").toList();
   }
 
   /** Returns the first line for a shell that begins with this text. */
@@ -40,11 +58,14 @@ public record Page(String text) {
 
   /** Returns the content of all code blocks in this language. */
   public String blocks(String language) {
+    return eachBlock(language).collect(Collectors.joining());
+  }
+
+  private Stream<String> eachBlock(String language) {
     return BLOCK
         .matcher(text)
         .results()
         .filter(block -> block.group(2).equals(language))
-        .map(block -> block.group(3).replaceAll("(?m)^" + block.group(1), ""))
-        .collect(Collectors.joining());
+        .map(block -> block.group(3).replaceAll("(?m)^" + block.group(1), ""));
   }
 }

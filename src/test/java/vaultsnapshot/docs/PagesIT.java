@@ -5,18 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import vaultsnapshot.support.servers.InstalledTools;
 
 /**
  * All commands of the user documents mean the same in bash and zsh, and each page sets the
- * variables that it uses. DeployIT, AuditIT and the drill run them with real programs.
+ * variables that it uses. DeployIT, UninstallIT, AuditIT and the drill run them with real programs.
  */
 @Tag("vault")
 final class PagesIT {
@@ -31,12 +30,17 @@ alias sleep='break; :'
 PATH=/nonexistent
 """;
 
-  static Stream<String> pages() throws IOException {
-    try (Stream<Path> files = Files.list(InstalledTools.projectFolder().resolve("docs"))) {
-      List<String> pages = files.map(file -> "docs/" + file.getFileName()).toList();
-      return Stream.concat(Stream.of("README.md"), pages.stream())
-          .filter(page -> page.endsWith(".md") && !page.equals("docs/design.md"));
+  /** Returns the user pages that have commands. */
+  static List<String> pages() throws IOException {
+    List<String> pages = new ArrayList<>(List.of("README.md"));
+    for (String folder : List.of("docs", "docs/outage")) {
+      for (String page : Page.allIn(folder)) {
+        if (!Page.read(page).commands().isEmpty()) {
+          pages.add(page);
+        }
+      }
     }
+    return pages;
   }
 
   @ParameterizedTest

@@ -61,7 +61,7 @@ final class AuditIT {
     }
   }
 
-  /** Follows docs/operations.md. */
+  /** Follows docs/retention.md. */
   @Test
   void deletedFolderIsReportedAndBroughtBack() throws Exception {
     FunctionSetup deployment = FunctionSetup.create(PreparedCluster.shared().secret());
@@ -147,10 +147,10 @@ final class AuditIT {
   /** Types a section's commands with another key than the example's. */
   private void follow(String heading, String bucket, String exampleKey, String key)
       throws Exception {
-    String commands = Page.read("docs/operations.md").section(heading).commands();
+    String commands = Page.read("docs/retention.md").section(heading).commands();
     LocalAws aws = FunctionSetup.aws();
     Shell.BASH.type(
-        Shell.awsCli(aws) + "BUCKET=" + bucket + "\n" + commands.replace(exampleKey, key),
+        Shell.awsCli(aws) + commands.replace("my-snapshots", bucket).replace(exampleKey, key),
         folder,
         aws.environment());
   }

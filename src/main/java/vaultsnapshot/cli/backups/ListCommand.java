@@ -84,7 +84,7 @@ public final class ListCommand implements Callable<Integer> {
         Task.unlessRefused(new EarlyDeletions(store.catalog())::find).orElse(List.of());
     if (!keys.isEmpty()) {
       context.note(
-          "Warning: These snapshots were deleted before their time: %s. S3 keeps them only for a limited time. To bring them back, follow \"Bring back deleted snapshots\" in docs/operations.md."
+          "Warning: These snapshots were deleted before their time: %s. S3 keeps them only for a limited time. To bring them back, follow \"Bring back deleted snapshots\" in docs/retention.md."
               .formatted(Problems.firstOf(keys, ", ")));
     }
   }

@@ -44,7 +44,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
         "The command reads each snapshot completely. It compares snapshots in S3 with their receipts and with S3's checksums.")
 public final class VerifyCommand implements Callable<Integer> {
   private static final String DELETED =
-      "Something deleted the snapshot, but not its receipt. To bring the snapshot back, follow docs/operations.md. If you deleted it on purpose, delete the receipt too";
+      "Something deleted the snapshot, but not its receipt. To bring the snapshot back, follow docs/retention.md. If you deleted it on purpose, delete the receipt too";
 
   private final CommandContext context;
 

@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
     mixinStandardHelpOptions = true,
     header = "Show the secrets in a snapshot.",
     description =
-        "You need the unseal keys that were valid when the snapshot was taken. See docs/recover.md.",
+        "You need the unseal keys that were valid when the snapshot was taken. See docs/open.md.",
     synopsisSubcommandLabel = "COMMAND")
 public record KvCommand(CommandContext context) {
   private static final Gson JSON =

@@ -12,7 +12,7 @@ import vaultsnapshot.core.text.RecordJson;
 
 /**
  * A cluster's root key, encrypted with its recovery keys. This record only reads and writes the
- * file. docs/design.md describes the format, which every later release must be able to read.
+ * file. docs/dev/formats.md describes the format, which every later release must be able to read.
  *
  * @param createdAt in ISO 8601. It stays a text, because its exact form is authenticated
  * @param threshold how many recovery keys are needed

@@ -157,7 +157,7 @@ final class ReadBack {
     seals.put(name, seal.result());
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
-            "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/configuration.md).")
+            "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/replica.md).")
         : Optional.empty();
   }
 }

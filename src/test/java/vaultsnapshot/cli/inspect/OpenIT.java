@@ -185,7 +185,7 @@ final class OpenIT {
   @Tag("vault")
   void pageShowsWhoCouldReadASecret(Shell shell) throws Exception {
     String commands =
-        Page.read("docs/recover.md")
+        Page.read("docs/open.md")
             .section("Who could")
             .commands()
             .replace("secret/data/app/db", "app/db")

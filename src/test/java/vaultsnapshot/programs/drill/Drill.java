@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -33,12 +35,14 @@ import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
- * Damages a cluster of three nodes in every way that docs/restore.md describes, and repairs it with
- * the commands of that page.
+ * Damages a cluster of three nodes in every way that docs/restore.md and docs/outage describe, and
+ * repairs it with the commands of these pages.
  */
 public final class Drill implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final String KMS_SECTION = "KMS key lost";
+  private static final String RESTORE = "docs/restore.md";
+  private static final String CLUSTER_LOST = "docs/outage/cluster-lost.md";
+  private static final String KMS_KEY_LOST = "docs/outage/kms-key-lost.md";
   private static final String KMS_KEY = "key-of-the-drill";
   private static final int SECRETS = 20;
   private static final Map<String, String> GOOD = Map.of("password", "correct");
@@ -46,10 +50,10 @@ public final class Drill implements AutoCloseable {
   private static final Pattern PRINTED_KEY = Pattern.compile("(?:Unseal|Recovery) Key \\d: (\\S+)");
   private static final Pattern PRINTED_TOKEN = Pattern.compile("Initial Root Token: (\\S+)");
   private static final Pattern KEY_QUESTION =
-      Pattern.compile("(snapshot's|own) unseal key (\\d) of \\d \\(hidden\\): $");
+      Pattern.compile("(snapshot's|own|Enter) unseal key (\\d) of \\d \\(hidden\\): \\z");
 
   private static final Pattern RECOVERY_QUESTION =
-      Pattern.compile("recovery key (\\d) of \\d \\(hidden\\): $");
+      Pattern.compile("recovery key (\\d) of \\d \\(hidden\\): \\z");
 
   /** With auto-unseal and {@code retry_join}, the page says to leave these out. */
   private static final Pattern SKIPPED =
@@ -58,7 +62,6 @@ public final class Drill implements AutoCloseable {
   /** The nodes get the key of their seal from this one, too. */
   private final LocalAws aws = LocalAws.shared();
 
-  private final RestorePage page = RestorePage.read();
   private final WorkFolder home = WorkFolder.temporary("drill");
   private final LocalCluster cluster;
   private boolean autoUnseal;
@@ -68,6 +71,7 @@ public final class Drill implements AutoCloseable {
 
   private final Set<String> walked = new HashSet<>();
   private List<String> unsealKeys;
+  private List<String> recoveryKeys;
   private String token;
   private int typedKeys;
 
@@ -78,6 +82,7 @@ public final class Drill implements AutoCloseable {
     this.autoUnseal = keys.length > 0;
     this.cluster = LocalCluster.start(product, 3, keys);
     this.unsealKeys = cluster.keys().unsealKeys();
+    this.recoveryKeys = cluster.keys().recoveryKeys();
     this.token = cluster.keys().rootToken();
     if (autoUnseal) {
       cluster.nodes().forEach(node -> node.configure(cluster.addresses(), keys));
@@ -100,7 +105,7 @@ public final class Drill implements AutoCloseable {
     writeAll(GOOD);
   }
 
-  /** Runs all sections; ends with exit code 1 if one fails. */
+  /** Follows all pages; ends with exit code 1 if one fails. */
   public static void main(String[] arguments) {
     try {
       Instant begun = Instant.now();
@@ -111,7 +116,7 @@ public final class Drill implements AutoCloseable {
         drill.loseKmsKey();
       }
       System.out.println(
-          "Every command of docs/restore.md worked. Seconds: "
+          "Every command of these pages worked. Seconds: "
               + Duration.between(begun, Instant.now()).toSeconds());
     } catch (Exception | AssertionError failure) {
       failure.printStackTrace();
@@ -124,63 +129,65 @@ public final class Drill implements AutoCloseable {
   void replaceCluster() throws IOException, InterruptedException {
     prepare();
     destroy();
-    walk(page.section("Cluster lost"));
+    walk(steps(CLUSTER_LOST));
     checkCluster();
   }
 
-  /** Disables the key of a cluster of HashiCorp Vault, which then comes back with unseal keys. */
-  private void loseKmsKey() throws IOException, InterruptedException {
-    System.out.println(KMS_SECTION + ", with HashiCorp Vault");
+  /** Disables the key of a cluster of HashiCorp Vault, which then comes back with a new one. */
+  void loseKmsKey() throws IOException, InterruptedException {
+    System.out.println("KMS key lost, with HashiCorp Vault");
     prepare();
-    walk(page.section(KMS_SECTION));
+    walk(Page.read("docs/spare-key.md").commandBlocks());
     aws.setKmsKeyEnabled(KMS_KEY, false);
     destroy();
+    // This page is written for auto-unseal, so none of its commands is left out.
     autoUnseal = false;
-    cluster.nodes().forEach(node -> node.configure(List.of()));
-    walk(page.section("Cluster lost"));
+    cluster.nodes().forEach(node -> node.configure(List.of(), "new-" + KMS_KEY));
+    walk(Page.read(KMS_KEY_LOST).commandBlocks());
     checkCluster();
   }
 
   void run() throws IOException, InterruptedException {
     prepare();
+    walk(List.of(preparation().getLast()));
 
     System.out.println("One node lost");
     cluster.nodes().get(2).kill();
-    walk(page.section("One node lost"));
+    walk(steps("docs/outage/node-lost.md"));
     checkCluster();
 
     System.out.println("Quorum lost");
     awaitEqualIndexes();
     cluster.nodes().get(1).kill();
     cluster.nodes().get(2).kill();
-    walk(page.section("Quorum lost"));
+    walk(steps("docs/outage/quorum-lost.md"));
     checkCluster();
 
     System.out.println("Wrong data written");
     writeAll(WRONG);
-    walk(page.section("Wrong data written"));
+    walk(steps(RESTORE));
     checkCluster();
 
     System.out.println("Cluster lost, without vault-snapshot");
     destroy();
-    List<String> steps = page.section("Cluster lost");
+    List<String> steps = steps(CLUSTER_LOST);
     int restore = steps.indexOf(steps.stream().filter(Drill::restores).findFirst().orElseThrow());
     walk(steps.subList(0, restore));
-    walk(page.section("Without vault-snapshot"));
-    walk(steps.subList(restore + 1, steps.size()));
+    walk(Page.read(CLUSTER_LOST).section("Without vault-snapshot").commandBlocks());
+    walk(steps.stream().skip(restore + 1).map(Drill::joinWithVault).toList());
     checkCluster();
 
     System.out.println("Region lost");
     replicate();
     destroy();
-    writeSettings("Region lost");
+    writeSettings(Page.read("docs/outage/region-lost.md").commandBlocks().getFirst());
     walk(steps);
     checkCluster();
     requireAllWalked();
   }
 
   private void prepare() throws IOException, InterruptedException {
-    writeSettings("Prepare before an outage");
+    writeSettings(preparation().getFirst());
     terminal.run(
         "export VAULT_ADDR="
             + cluster.leader().address()
@@ -190,14 +197,27 @@ public final class Drill implements AutoCloseable {
         output -> "");
   }
 
-  private void requireAllWalked() {
-    List<String> left = page.sections().values().stream().flatMap(List::stream).toList();
-    // That section needs a cluster of its own.
-    walked.addAll(page.section(KMS_SECTION));
-    left = left.stream().filter(block -> !walked.contains(block)).toList();
-    if (!left.isEmpty()) {
-      throw new IllegalStateException(
-          "docs/restore.md: the drill didn't run these blocks: " + left);
+  private static List<String> preparation() throws IOException {
+    return Page.read("docs/install.md").section("6. Prepare").commandBlocks();
+  }
+
+  private static List<String> steps(String page) throws IOException {
+    return Page.read(page).section("Steps").commandBlocks();
+  }
+
+  private static String joinWithVault(String block) {
+    return block.replace(
+        "vault-snapshot raft join",
+        "vault operator raft join -leader-ca-cert=\"$(cat \"$VAULT_CACERT\")\"");
+  }
+
+  private void requireAllWalked() throws IOException {
+    List<String> pages = new ArrayList<>(Page.allIn("docs/outage"));
+    pages.add(RESTORE);
+    // That page needs a cluster of its own.
+    pages.remove(KMS_KEY_LOST);
+    for (String page : pages) {
+      assertThat(Page.read(page).commandBlocks()).as("the commands of " + page).isSubsetOf(walked);
     }
   }
 
@@ -223,6 +243,9 @@ public final class Drill implements AutoCloseable {
       } else if (restores(block) && (autoUnseal || block.contains("-force"))) {
         unsealKeys = cluster.keys().unsealKeys();
         token = cluster.keys().rootToken();
+      } else if (restores(block)) {
+        // The cluster has kept the keys that its initialisation printed.
+        recoveryKeys = unsealKeys;
       }
       // A person needs this time to read the next step.
       Waiting.until("a leader", LIMIT, () -> cluster.nodes().stream().allMatch(Drill::isSettled));
@@ -257,7 +280,7 @@ public final class Drill implements AutoCloseable {
     }
     Matcher recovery = RECOVERY_QUESTION.matcher(output);
     if (recovery.find()) {
-      return cluster.keys().recoveryKeys().get(Integer.parseInt(recovery.group(1)) - 1);
+      return recoveryKeys.get(Integer.parseInt(recovery.group(1)) - 1);
     }
     Matcher key = KEY_QUESTION.matcher(output);
     if (key.find()) {
@@ -300,8 +323,7 @@ public final class Drill implements AutoCloseable {
     return object.key().endsWith(".snap");
   }
 
-  private void writeSettings(String section) throws IOException {
-    String block = page.section(section).getFirst();
+  private void writeSettings(String block) throws IOException {
     walked.add(block);
     Files.writeString(home.resolve(".bashrc"), local(block));
   }

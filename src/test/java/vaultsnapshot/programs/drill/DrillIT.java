@@ -4,11 +4,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.servers.Product;
 
-/** The variants of docs/restore.md that {@code ./drill} doesn't try. */
+/** The variants of the pages that {@code ./drill} doesn't try. */
 final class DrillIT {
   @Test
   @Tag("vault")
-  void everySectionAlsoWorksWithVault() throws Exception {
+  void everyPageAlsoWorksWithVault() throws Exception {
     try (Drill drill = new Drill(Product.VAULT)) {
       drill.run();
     }

@@ -43,10 +43,10 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. If the key is lost or another one, follow 'Cluster lost' in docs/restore.md"),
+              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. If the key is lost or another one, follow docs/outage/cluster-lost.md"),
           new Hint(
               "snapshot-force",
-              "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/restore.md describes under 'Cluster lost'"),
+              "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/outage/cluster-lost.md describes"),
           new Hint("already has state", HAS_CLUSTER),
           new Hint("keyring already present", HAS_CLUSTER),
           new Hint(
