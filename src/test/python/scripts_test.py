@@ -179,7 +179,7 @@ class ReleaseTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        run(*re.search("(?m)^tools/release.*", (ROOT / "docs/archive.md").read_text()).group().split(), cwd=ROOT)
+        run(*re.search("(?m)^ *tools/release.*", (ROOT / "docs/archive.md").read_text()).group().split(), cwd=ROOT)
         folder = tempfile.TemporaryDirectory(prefix="größe mit Leerzeichen ")
         cls.addClassCleanup(folder.cleanup)
         cls.folder = pathlib.Path(folder.name)
@@ -224,7 +224,18 @@ class ReleaseTest(unittest.TestCase):
         built = project / ".aws-sam/build"
         packages = re.findall("CodeUri: (.*)", (built / "template.yaml").read_text())
         self.assertEqual([project / "function.zip"] * 2, [(built / package).resolve() for package in packages])
-        self.assertNotIn("template_file", (project / "samconfig.toml").read_text())
+
+    def test_samconfig_of_a_clone_deploys_without_a_build(self):
+        for name in re.findall('template_file = "(.*)"', (ROOT / "samconfig.toml").read_text()):
+            template = self.unpacked / name
+            packages = re.findall("CodeUri: (.*)", template.read_text())
+            self.assertEqual([self.unpacked / "function.zip"] * 2, [(template.parent / path).resolve() for path in packages])
+
+    def test_readme_names_only_what_the_archive_has(self):
+        readme = (self.unpacked / "README.md").read_text()
+        named = re.findall(r"(?<![\w.])[.]/([\w-]+)", readme) + re.findall(r"]\(([^)#:]+)[)#]", readme)
+        self.assertIn("vault-snapshot", named)
+        self.assertEqual([], [name for name in named if not (self.unpacked / name).exists()])
 
     def test_tab_completes_commands(self):
         script = 'source "$1"; COMP_WORDS=(vault-snapshot rec); COMP_CWORD=1; _complete_vault-snapshot; echo "${COMPREPLY[@]}"'

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.stack;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +110,7 @@ public final class SetupCommand implements Callable<Integer> {
       }
       String options = SamOptions.of(plan.config());
       // The archive contains the built function.
-      String build = plan.config().setting("template_file").isPresent() ? "  sam build\n" : "";
+      String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
       context.print(
           "\nNext:\n%s  sam deploy%s\n  ./vault-snapshot check%s\n  ./vault-snapshot backup%s"
               .formatted(build, options, options, backupOptions(plan.config())));
