@@ -615,6 +615,7 @@
                 <exclude>vaultsnapshot/cli/**</exclude>
                 <exclude>vaultsnapshot/recovery/**</exclude>
                 <exclude>vaultsnapshot/stack/**</exclude>
+                <exclude>vaultsnapshot/account/**</exclude>
               </excludes>
             </configuration>
           </plugin>

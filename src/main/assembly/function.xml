@@ -16,6 +16,7 @@
         <exclude>vaultsnapshot/cli/**</exclude>
         <exclude>vaultsnapshot/recovery/**</exclude>
         <exclude>vaultsnapshot/stack/**</exclude>
+        <exclude>vaultsnapshot/account/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

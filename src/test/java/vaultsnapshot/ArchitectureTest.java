@@ -15,14 +15,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
-  /** The five folders, and the folders that each may use. */
+  /** The folders, and the folders that each may use. */
   private static final Map<String, Set<String>> FOLDERS =
       Map.of(
-          "lambda", Set.of("lambda", "core"),
-          "cli", Set.of("cli", "stack", "recovery", "core"),
-          "stack", Set.of("stack", "core"),
-          "recovery", Set.of("recovery", "core"),
-          "core", Set.of("core"));
+          "lambda",
+          Set.of("lambda", "core"),
+          "cli",
+          Set.of("cli", "stack", "recovery", "account", "core"),
+          "stack",
+          Set.of("stack", "account", "core"),
+          "recovery",
+          Set.of("recovery", "account", "core"),
+          "account",
+          Set.of("account", "core"),
+          "core",
+          Set.of("core"));
 
   /** Each package may use only packages that stand below it, so there are no cycles. */
   private static final List<String> LAYERS =
@@ -31,6 +38,7 @@ final class ArchitectureTest {
           "lambda.audit",
           "lambda.check",
           "cli",
+          "cli.help",
           "cli.recover",
           "cli.stack",
           "cli.inspect",
@@ -60,6 +68,7 @@ final class ArchitectureTest {
           "recovery.snapshot",
           "recovery.snapshot.seal",
           "recovery.snapshot.storage",
+          "account",
           "core.backup",
           "core.catalog",
           "core.s3",

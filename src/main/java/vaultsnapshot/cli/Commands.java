@@ -4,48 +4,48 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
-import picocli.CommandLine.UnmatchedArgumentException;
 import vaultsnapshot.cli.backups.ListCommand;
 import vaultsnapshot.cli.backups.SnapshotCommand;
 import vaultsnapshot.cli.backups.SpareKeyCommand;
 import vaultsnapshot.cli.backups.VerifyCommand;
+import vaultsnapshot.cli.help.CompletionCommand;
+import vaultsnapshot.cli.help.HelpCommand;
+import vaultsnapshot.cli.help.Overview;
+import vaultsnapshot.cli.help.VersionCommand;
+import vaultsnapshot.cli.help.WrongArguments;
 import vaultsnapshot.cli.inspect.DiffCommand;
 import vaultsnapshot.cli.inspect.KvCommand;
 import vaultsnapshot.cli.inspect.OpenCommand;
 import vaultsnapshot.cli.inspect.UsageCommand;
+import vaultsnapshot.cli.options.AwsOptions;
 import vaultsnapshot.cli.recover.EndPauseCommand;
 import vaultsnapshot.cli.recover.RecoverCommand;
 import vaultsnapshot.cli.recover.UndoCommand;
 import vaultsnapshot.cli.restore.RaftCommand;
 import vaultsnapshot.cli.restore.RestoreCommand;
+import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.stack.BackupCommand;
 import vaultsnapshot.cli.stack.CheckCommand;
 import vaultsnapshot.cli.stack.SetupCommand;
 import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.TypedSecrets;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultVariables;
-import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 
@@ -53,12 +53,18 @@ import vaultsnapshot.core.errors.InvalidInputException;
 @Command(
     name = "vault-snapshot",
     mixinStandardHelpOptions = true,
-    description = "Take, check and restore snapshots of Vault and OpenBao clusters.",
-    synopsisSubcommandLabel = "COMMAND",
+    header = "Back up Vault and OpenBao clusters to S3, and get their data back.",
+    customSynopsis = "vault-snapshot COMMAND [OPTIONS]",
     footer = {
-      "Variables: SNAPSHOT_BUCKET, CLUSTER_NAME, AWS_REGION, AWS_PROFILE, VAULT_ADDR,",
-      "VAULT_TOKEN, VAULT_CACERT, VAULT_TLS_SERVER_NAME, VAULT_CLIENT_CERT and _KEY",
-      "(also with BAO_), HTTPS_PROXY, NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING.",
+      "  vault-snapshot status",
+      "  vault-snapshot diff newest",
+      "  vault-snapshot recover secret/app/db",
+      "",
+      "Commands find the bucket by samconfig.toml in the current folder, by --cluster,",
+      "or by SNAPSHOT_BUCKET and CLUSTER_NAME. They reach Vault as 'vault' does.",
+      "Variables: AWS_REGION, AWS_PROFILE, VAULT_ADDR, VAULT_TOKEN, VAULT_CACERT,",
+      "VAULT_TLS_SERVER_NAME, VAULT_CLIENT_CERT and _KEY (also with BAO_), HTTPS_PROXY,",
+      "NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING, NO_COLOR.",
       "Exit codes: 0 success, 1 a damaged snapshot, a missing receipt or a failed",
       "check, 2 wrong arguments or settings, 3 any other failure, 130 Ctrl-C."
     })
@@ -85,41 +91,38 @@ public record Commands(CommandContext context) implements Callable<Integer> {
           "status",
           "backup",
           "spare-key",
+          "help",
+          "version",
+          "completion",
           "generate-completion");
 
-  /** These commands need neither a bucket nor a stack. All others have the option --cluster. */
-  private static final Set<String> WITHOUT_CLUSTER =
-      Set.of("setup", "raft", "end-pause", "generate-completion");
+  /** These commands never contact AWS. All others have --profile and --region. */
+  private static final Set<String> WITHOUT_AWS =
+      Set.of("raft", "end-pause", "help", "version", "completion", "generate-completion");
 
   /** These commands store a backup in the bucket if they have one. */
   private static final Set<String> STORE_BACKUPS = Set.of("snapshot", "restore");
 
   /** Runs the command that the arguments name and returns its exit code. */
   public int run(String... arguments) {
-    return withVersion(commandLine()).execute(arguments);
+    CommandContext guarded = context.hiding(new TypedSecrets(List.of(arguments)));
+    return new Commands(guarded).commandLine().execute(arguments);
   }
 
   /** Prints the help, because no subcommand was given. */
   @Override
   public Integer call() {
-    withVersion(commandLine()).usage(context.err());
+    commandLine().usage(context.err());
     return ExitCode.USAGE;
-  }
-
-  /** Without a version, the option --version of a subcommand prints nothing. */
-  private static CommandLine withVersion(CommandLine command) {
-    command.getCommandSpec().version("vault-snapshot " + Version.NUMBER);
-    command.getSubcommands().values().forEach(Commands::withVersion);
-    return command;
   }
 
   CommandLine commandLine() {
     // An early version had this command. "verify" does the same.
     CommandLine inspect = new CommandLine(new VerifyCommand(context));
     inspect.getCommandSpec().usageMessage().hidden(true);
-    // tools/release writes the output of this command into the archive.
-    CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion());
-    completion.getCommandSpec().usageMessage().hidden(true);
+    // An early version had this name too.
+    CommandLine completion = new CommandLine(new CompletionCommand(context));
+    completion.getCommandSpec().name("generate-completion").usageMessage().hidden(true);
     // A command that changes no cluster also belongs in READ_ONLY.
     CommandLine root =
         new CommandLine(this)
@@ -140,28 +143,38 @@ public record Commands(CommandContext context) implements Callable<Integer> {
             .addSubcommand(new BackupCommand(context))
             .addSubcommand(new StatusCommand(context))
             .addSubcommand(new SpareKeyCommand(context))
+            .addSubcommand(new HelpCommand())
+            .addSubcommand(new VersionCommand(context))
+            .addSubcommand(new CompletionCommand(context))
             .addSubcommand("inspect", inspect)
             .addSubcommand(completion);
-    addClusterOption(root);
+    AwsOptions aws = new AwsOptions();
+    addAwsOptions(root, aws);
+    Overview.addTo(root);
     return root.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
-        .setExecutionStrategy(this::execute)
-        .setParameterExceptionHandler((failure, _) -> reportUsageError(failure))
+        .registerConverter(Instant.class, new TimeConverter(context.clock()))
+        .setExecutionStrategy(arguments -> execute(arguments, aws))
+        .setParameterExceptionHandler(this::reportUsageError)
         .setExecutionExceptionHandler((failure, _, _) -> reportFailure(failure));
   }
 
-  private void addClusterOption(CommandLine command) {
-    if (WITHOUT_CLUSTER.contains(command.getCommandName())) {
+  private void addAwsOptions(CommandLine command, AwsOptions aws) {
+    if (WITHOUT_AWS.contains(command.getCommandName())) {
       return;
     }
     if (command.getSubcommands().isEmpty()) {
-      command.addMixin("cluster", context.cluster());
+      // There is no stack to choose before the setup.
+      if (!command.getCommandName().equals("setup")) {
+        command.addMixin("cluster", context.cluster());
+      }
+      command.addMixin("aws", aws);
     }
-    command.getSubcommands().values().forEach(this::addClusterOption);
+    command.getSubcommands().values().forEach(subcommand -> addAwsOptions(subcommand, aws));
   }
 
-  private int execute(ParseResult arguments) {
+  private int execute(ParseResult arguments, AwsOptions aws) {
     CommandLine command = arguments.asCommandLineList().getLast();
     if (mayChangeCluster(command) && !command.isUsageHelpRequested()) {
       VaultVariables.findConflict(context.environment())
@@ -174,14 +187,15 @@ public record Commands(CommandContext context) implements Callable<Integer> {
       throw new ParameterException(
           command, "--cluster needs a cluster's name. 'vault-snapshot status' shows all names.");
     }
-    if (cluster.isPresent()
-        && STORE_BACKUPS.contains(command.getCommandName())
-        && !command.isUsageHelpRequested()) {
-      try {
+    try {
+      aws.apply();
+      if (cluster.isPresent()
+          && STORE_BACKUPS.contains(command.getCommandName())
+          && !command.isUsageHelpRequested()) {
         context.cluster().findBucket(context);
-      } catch (IOException failure) {
-        return reportFailure(failure);
       }
+    } catch (IOException failure) {
+      return reportFailure(failure);
     }
     return new RunLast().execute(arguments);
   }
@@ -191,60 +205,11 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     return !READ_ONLY.contains(words);
   }
 
-  private int reportUsageError(ParameterException failure) {
-    CommandLine command = failure.getCommandLine();
-    List<String> subcommands =
-        command.getSubcommands().values().stream()
-            .map(CommandLine::getCommandSpec)
-            .filter(subcommand -> !subcommand.usageMessage().hidden())
-            .map(CommandSpec::name)
-            .toList();
-    context.note(
-        failure instanceof UnmatchedArgumentException unmatched
-            ? describeUnknown(unmatched, subcommands)
-            : withoutValue(failure));
-    if (!subcommands.isEmpty()) {
-      context.note("Expected a command: " + String.join(", ", subcommands));
-    }
-    context.note("For help, run: " + command.getCommandSpec().qualifiedName() + " --help");
+  private int reportUsageError(ParameterException failure, String... arguments) {
+    WrongArguments wrong = new WrongArguments(List.of(arguments), failure);
+    context.fail(wrong.message());
+    context.note(wrong.advice());
     return ExitCode.USAGE;
-  }
-
-  /** Shows no argument, because each can be a secret or end with one, as in --tokenSECRET. */
-  private static String describeUnknown(
-      UnmatchedArgumentException failure, List<String> subcommands) {
-    String argument = failure.getUnmatched().getFirst();
-    Optional<String> similar =
-        subcommands.stream()
-            .filter(name -> differentLetters(argument, name) <= 2)
-            .min(Comparator.comparingInt(name -> differentLetters(argument, name)));
-    if (similar.isPresent()) {
-      return "Unknown command. Did you mean " + similar.get() + "?";
-    }
-    boolean option = argument.startsWith("-");
-    return "Unknown %s (not shown, because it may contain a secret). %sNever pass a secret as an argument: other users can see it in the process list, and your shell saves it."
-        .formatted(
-            option ? "option" : "argument",
-            option && !failure.getSuggestions().isEmpty()
-                ? "Did you mean " + String.join(" or ", failure.getSuggestions()) + "? "
-                : "");
-  }
-
-  /** Returns how many letters are only in one of the texts. Their order doesn't count. */
-  private static int differentLetters(String typed, String name) {
-    Collection<Integer> others =
-        name.chars().boxed().collect(Collectors.toCollection(ArrayList::new));
-    long added = typed.chars().boxed().filter(letter -> !others.remove(letter)).count();
-    return (int) added + others.size();
-  }
-
-  /** Returns the message without the argument that isn't a number, a date or another known form. */
-  private static String withoutValue(ParameterException failure) {
-    String message = Optional.ofNullable(failure.getMessage()).orElse("Wrong arguments.");
-    return Optional.ofNullable(failure.getValue())
-        .filter(value -> !value.isEmpty())
-        .map(value -> message.replaceAll("(?<!\\w)" + Pattern.quote(value) + "(?!\\w)", "..."))
-        .orElse(message);
   }
 
   private int reportFailure(Exception failure) {
@@ -254,9 +219,9 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     } else if (failure instanceof BackupException backup
         ? backup.isExpected()
         : failure instanceof IOException) {
-      context.note(Failures.message(failure));
+      context.fail(Failures.message(failure));
     } else {
-      context.note("Internal error. Please report it with this stack trace:");
+      context.fail("Internal error. Please report it with this stack trace:");
       failure.printStackTrace(context.err());
     }
     return switch (failure) {

@@ -3,17 +3,16 @@ package vaultsnapshot.stack;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.AwsAnswer;
@@ -28,23 +27,28 @@ import vaultsnapshot.core.text.Printable;
 public record AwsAccount(String region, Optional<String> profile) {
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
-  /** As for {@code sam deploy}, the file's settings come before the shell's. */
+  /**
+   * As for {@code sam deploy}, the options come first, then the file's settings, then the shell's.
+   */
   public static AwsAccount of(SamConfig config) throws InvalidInputException {
-    Optional<String> profile = config.setting("profile");
-    Optional<String> region = config.setting("region");
-    return region.isPresent() ? new AwsAccount(region.get(), profile) : ofShell(profile);
+    Optional<String> profile = AwsLogin.typedProfile().or(() -> config.setting("profile"));
+    Optional<String> region = AwsLogin.typedRegion().or(() -> config.setting("region"));
+    return region.isPresent() ? new AwsAccount(region.get(), profile) : inRegionOf(profile);
   }
 
-  public static AwsAccount ofShell(Optional<String> profile) throws InvalidInputException {
-    DefaultAwsRegionProviderChain.Builder regions = DefaultAwsRegionProviderChain.builder();
-    profile.ifPresent(regions::profileName);
-    try {
-      return new AwsAccount(regions.build().getRegion().id(), profile);
-    } catch (SdkClientException none) {
+  /** Returns the account of the options and the variables. */
+  public static AwsAccount ofShell() throws InvalidInputException {
+    return inRegionOf(AwsLogin.typedProfile());
+  }
+
+  private static AwsAccount inRegionOf(Optional<String> profile) throws InvalidInputException {
+    Optional<String> region = AwsLogin.region(profile);
+    if (region.isEmpty()) {
       throw new InvalidInputException(
           "Settings",
-          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the stack's Region, such as eu-central-1");
+          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the Region of the stack and its bucket, or add for example --region eu-central-1");
     }
+    return new AwsAccount(region.get(), profile);
   }
 
   /** Returns the options that send the AWS CLI to the same account and Region. */
@@ -55,9 +59,9 @@ public record AwsAccount(String region, Optional<String> profile) {
   }
 
   /** Returns a client that the caller must close. */
-  public S3Client s3(StorageSettings settings) {
+  public S3Client s3(StorageSettings settings) throws InvalidInputException {
     S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
-    profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
+    builder.credentialsProvider(AwsLogin.credentials(profile));
     return builder.region(Region.of(region)).build();
   }
 
@@ -78,7 +82,7 @@ public record AwsAccount(String region, Optional<String> profile) {
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {
-    profile.map(ProfileCredentialsProvider::create).ifPresent(builder::credentialsProvider);
+    builder.credentialsProvider(AwsLogin.credentials(profile));
     builder
         .region(Region.of(region))
         .httpClientBuilder(AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true));

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.Toml.Token;
@@ -41,6 +42,12 @@ public final class SamConfig {
   /** Reads the file, and returns its default environment. */
   public static SamConfig read(Path file) throws IOException {
     String name = file.toString();
+    Optional<Path> yaml = findYaml(file);
+    if (yaml.isPresent()) {
+      throw new InvalidInputException(
+          yaml.get().toString(),
+          "is YAML, but this command can only read and edit TOML. Write its settings into samconfig.toml, which SAM prefers if both exist.");
+    }
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new InvalidInputException(
           name,
@@ -52,6 +59,15 @@ public final class SamConfig {
       throw new InvalidInputException(name, "must be a text in UTF-8, of at most 1 MB.");
     }
     return new SamConfig(file, new Toml(name, text), DEFAULT);
+  }
+
+  /** Returns the YAML file that SAM reads when it is told to read this file. */
+  public static Optional<Path> findYaml(Path file) {
+    Stream<Path> candidates =
+        file.endsWith("samconfig.toml") && !Files.exists(file)
+            ? Stream.of("samconfig.yaml", "samconfig.yml").map(file::resolveSibling)
+            : Stream.of(file).filter(named -> named.toString().matches("(?i).*\\.ya?ml"));
+    return candidates.filter(Files::exists).findFirst();
   }
 
   public Path file() {

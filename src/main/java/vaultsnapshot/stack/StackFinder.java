@@ -71,7 +71,7 @@ public record StackFinder(List<SamConfig> clusters) {
     if (configured.isPresent()) {
       return configured.get();
     }
-    AwsAccount account = AwsAccount.ofShell(Optional.empty());
+    AwsAccount account = AwsAccount.ofShell();
     List<BackupStack> all = BackupStack.findAll(account);
     List<BackupStack> matching =
         all.stream()

@@ -16,6 +16,7 @@ public record CommandRunner(Map<String, String> variables) {
   static {
     // AWS's SDK reads the process's own variables, but prefers these.
     LocalAws aws = LocalAws.shared();
+    System.setProperty("aws.endpointUrl", aws.endpoint().toString());
     System.setProperty("aws.endpointUrlS3", aws.endpoint().toString());
     System.setProperty("aws.endpointUrlKms", aws.endpoint().toString());
     System.setProperty("aws.region", LocalAws.REGION);

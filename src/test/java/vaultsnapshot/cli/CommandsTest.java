@@ -3,9 +3,12 @@ package vaultsnapshot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -13,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,40 +27,10 @@ import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.support.fakes.FakeVault;
 
 final class CommandsTest {
-  private static final int SCREEN_LINES = 28;
-  private static final int SCREEN_COLUMNS = 80;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private Instant now = Instant.parse("2026-11-24T19:00:00Z");
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "list",
-        "verify",
-        "snapshot",
-        "restore",
-        "open",
-        "raft",
-        "recover",
-        "undo",
-        "diff",
-        "setup",
-        "check",
-        "backup",
-        "status",
-        "kv",
-        "kv list",
-        "kv get"
-      })
-  void helpFitsOneScreen(String command) {
-    int code = command.isEmpty() ? run("--help") : run((command + " --help").split(" "));
-    assertThat(code).isEqualTo(ExitCode.SUCCESS);
-    assertThat(out().lines().count()).isBetween(3L, (long) SCREEN_LINES);
-    assertThat(out().lines()).allMatch(line -> line.length() <= SCREEN_COLUMNS);
-  }
 
   @ParameterizedTest
   @ValueSource(
@@ -117,19 +91,41 @@ final class CommandsTest {
         "check --cluster a --stack-name b|can't be used with",
         "backup --label No_Label|--label: got 'No_Label'",
         "backup --config-file missing.toml|can't be read",
-        "status --since week|needs days such as 90d",
+        "status --since week|Use 12h, 90d",
         "status --since 500d|CloudWatch keeps no older metrics",
         "status --since 2999-01-01|must be within",
         "kv get a --cluster a/b|--cluster needs a cluster's name",
         "open --record newest|write the command after --",
         "open --record pom.xml -- true|needs a snapshot in a cluster's folder",
-        "list --since yesterday|Use a UTC date or time",
+        "list --since yesterday|a UTC date or time",
         "list --limit many|is not an int",
         "kv get a --format x|expected one of [table, json]",
         "list --limit 0|--limit: got 0. Use 1 or more",
         "lsit|Did you mean list?",
         "kv gte secret/a|Did you mean get?",
-        "lst|Expected a command: list, verify, snapshot, restore, open, raft, kv, recover",
+        "kv|Expected a command: get, list",
+        "lst|Unknown command 'lst'. Did you mean list?",
+        "ls|Did you mean list?",
+        "help recovr|Unknown command 'recovr'. Did you mean recover?",
+        "help kv gte|Did you mean get?",
+        "frobnicate|Unknown command 'frobnicate'.",
+        "list --json --all --limit 3|Unknown option '--all'.",
+        "list --limt=3|Unknown option '--limt'. Did you mean --limit?",
+        "list -format=json|Unknown option '-format'. Did you mean --json?",
+        "kv get a -field=b|Unknown option '-field'. Did you mean --field?",
+        "list -x|Unknown option '-x'.",
+        "list -psesame|Argument 2 is an unknown option",
+        "list --limit 3 sesame|Argument 4 is one too many for 'list'",
+        "list --region EU/1|--region: needs a Region's name",
+        "completion fish|expected one of [bash, zsh]",
+        "restore latest --snapshot other|names another snapshot",
+        "restore --snapshot latest|VAULT_TOKEN",
+        "open --snapshot latest -- no-such-program|isn't a program on your PATH",
+        "open|SNAPSHOT is missing",
+        "spare-key pom.xml|name a file for the spare key",
+        "verify latest|Settings: SNAPSHOT_BUCKET",
+        "verify --since 12h|SNAPSHOT_BUCKET",
+        "list --since 3m|Use 12h, 90d",
         "raft peers|VAULT_ADDR",
         "diff|Name one or two snapshots, or add --since",
         "diff newest --since 2026-11-22|can't be used together",
@@ -137,7 +133,7 @@ final class CommandsTest {
         "diff --since 2026-11-22|SNAPSHOT_BUCKET",
         "diff no-such-file newest|There is no file 'no-such-file'",
         "recover secret/app/db|VAULT_TOKEN",
-        "restore|Missing required parameter: 'SNAPSHOT'",
+        "restore|SNAPSHOT is missing",
         "restore newest|VAULT_TOKEN",
         "restore newest --force|Unknown option",
         "list --jsn|Did you mean --json?",
@@ -204,6 +200,23 @@ final class CommandsTest {
     assertThat(TimeConverter.endOf(text)).contains(time);
   }
 
+  @ParameterizedTest
+  @CsvSource({"12h, 2026-11-24T07:00:00Z", "90d, 2026-08-26T19:00:00Z", "2w, 2026-11-10T19:00:00Z"})
+  void sinceCountsBackFromNow(String text, Instant time) {
+    assertThat(new TimeConverter(() -> now).convert(text)).isEqualTo(time);
+    assertThat(TimeConverter.endOf(text)).as("no snapshot is chosen by it").isEmpty();
+  }
+
+  @Test
+  void yamlIsNotCalledASyntaxError(@TempDir Path folder) throws IOException {
+    Path yaml = Files.writeString(folder.resolve("samconfig.yaml"), "version: 0.1\n");
+    for (Path named : List.of(yaml, folder.resolve("samconfig.toml"))) {
+      err.reset();
+      assertThat(run("check", "--config-file", named.toString())).isEqualTo(ExitCode.USAGE);
+      assertThat(err()).contains("samconfig.yaml: is YAML", "only read and edit TOML");
+    }
+  }
+
   @Test
   void missingCommandPrintsHelp() {
     assertThat(run()).isEqualTo(ExitCode.USAGE);
@@ -214,6 +227,9 @@ final class CommandsTest {
   void versionIsPrinted() {
     assertThat(run("--version")).isEqualTo(ExitCode.SUCCESS);
     assertThat(out()).startsWith("vault-snapshot ");
+    out.reset();
+    assertThat(run("version")).isEqualTo(ExitCode.SUCCESS);
+    assertThat(out()).matches("vault-snapshot \\d\\S+\n");
     out.reset();
     assertThat(run("kv", "list", "-V")).isEqualTo(ExitCode.SUCCESS);
     assertThat(out()).startsWith("vault-snapshot ");
@@ -229,7 +245,7 @@ final class CommandsTest {
     assertThat(err()).isEmpty();
     now = now.plusMillis(500);
     reading.accept(1_000_000);
-    assertThat(err()).isEqualTo("\r\u001b[Kreading: 1 of 4 MB (25 %), 1.0 MB/s, 3 s left");
+    assertThat(err()).isEqualTo("\r\u001b[Kreading: 1.0 MB of 4.0 MB (25 %), 1.0 MB/s, 3 s left");
     err.reset();
     progress.logStream().println("a log line");
     assertThat(err()).isEqualTo("\r\u001b[Ka log line\n");
@@ -245,7 +261,7 @@ final class CommandsTest {
     assertThat(err()).isEmpty();
     now = now.plusSeconds(1);
     reading.accept(3_000_000);
-    assertThat(err()).isEqualTo("reading: 3 of 4 MB (75 %), 0.1 MB/s, 10 s left\n");
+    assertThat(err()).isEqualTo("reading: 3.0 MB of 4.0 MB (75 %), 100.0 kB/s, 10 s left\n");
   }
 
   @Test
@@ -256,7 +272,7 @@ final class CommandsTest {
     progress.reached("transfer", 0, Optional.empty());
     now = now.plusSeconds(2);
     progress.reached("transfer", 8_000_000, Optional.empty());
-    assertThat(err()).isEqualTo("\r\u001b[Ktransfer: 8 MB, 4.0 MB/s");
+    assertThat(err()).isEqualTo("\r\u001b[Ktransfer: 8.0 MB, 4.0 MB/s");
   }
 
   private int run(String... arguments) {

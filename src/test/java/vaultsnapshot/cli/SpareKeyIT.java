@@ -39,6 +39,7 @@ import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.Terminal;
 
 /** HashiCorp Vault loses its KMS key. The tests tell one story, because servers start slowly. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -85,7 +86,7 @@ final class SpareKeyIT {
         .contains(
             "Any 2 of the recovery keys",
             "can't take this back",
-            "'vault operator rotate' and a rekey",
+            "'vault operator rotate' and rekey",
             "KMS key of the bucket",
             "After a later rekey, take a backup first");
     assertThat(wrong.err()).contains("These aren't the recovery keys");
@@ -148,12 +149,17 @@ final class SpareKeyIT {
     Result read = succeed(cli.answer(newRecoveryKeys, "kv", "get", "kv/db"));
     assertThat(read.out()).contains("survives");
     assertThat(read.err())
-        .contains("enable the key", "accidents but not forgery", "S3 stored this object at 20");
+        .contains(
+            "If you can, enable it",
+            "whether the snapshot was forged",
+            "S3 stored this object at 20")
+        .containsOnlyOnce("arn:aws:kms")
+        .hasSizeLessThan(800);
     succeed(cli.answer(newRecoveryKeys, "usage"));
     assertThat(
             succeed(cli.answer(lines(newRecoveryKeys, recoveryKeys), "diff", oldSnapshot, "newest"))
                 .err())
-        .containsOnlyOnce("enable the key")
+        .containsOnlyOnce("enable it")
         .contains("Using a spare key for the snapshot " + oldSnapshot);
     Map<String, String> withServer = new HashMap<>(cli.variables());
     withServer.put("PATH", Product.VAULT.program().getParent() + ":" + System.getenv("PATH"));
@@ -214,6 +220,34 @@ final class SpareKeyIT {
           .contains("Expected the snapshot's recovery key");
       assertThat(succeed(cli.answer(lines(own, newRecoveryKeys), "diff", "newest")).out())
           .contains("+ kv/later");
+    }
+  }
+
+  @Test
+  @Order(6)
+  void clusterWithANewKmsKeyIsToldToCreateItsOwnSpareKey() throws Exception {
+    try (LocalCluster target = LocalCluster.start(Product.VAULT, 1, "new-key")) {
+      Map<String, String> variables = new HashMap<>(AWS.environment());
+      variables.putAll(cli(target).variables());
+      variables.put("PATH", System.getenv("PATH"));
+      String output =
+          new Terminal(folder, variables)
+              .run(
+                  CommandLineProcess.inShell(AWS)
+                      + " restore newest --no-backup --confirm 127.0.0.1",
+                  text -> {
+                    if (text.matches("(?s).*recovery key 1 of [^\\n]*: ")) {
+                      return String.join("\n", newRecoveryKeys);
+                    }
+                    return text.endsWith("still run? (y/n): ") ? "n" : "";
+                  });
+
+      assertThat(output)
+          .containsSubsequence(
+              "yes  This cluster becomes a copy. It gets no leases",
+              "Does that cluster still run?",
+              "Restored",
+              "create one for it: vault-snapshot spare-key");
     }
   }
 

@@ -25,11 +25,8 @@ final class TerminalIT {
     String output =
         new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
             .run(
-                "'%s' -jar '%s' kv get secret/app/db --field password --snapshot '%s'"
-                    .formatted(
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        InstalledTools.commandLineJar(),
-                        OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
+                "%s kv get secret/app/db --field password --snapshot '%s'"
+                    .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
                 text -> {
                   if (text.endsWith("1 of 3 (hidden): ")) {
                     return KEYS.getFirst();
@@ -47,10 +44,9 @@ final class TerminalIT {
   void outputThatIsCutOffIsAFailureUnlessItsReaderHasLeft() throws Exception {
     Files.write(folder.resolve("keys"), KEYS.subList(0, 3));
     String get =
-        "'%s' -jar '%s' kv get secret/app/db --field password --snapshot '%s' < '%s'"
+        "%s kv get secret/app/db --field password --snapshot '%s' < '%s'"
             .formatted(
-                Path.of(System.getProperty("java.home"), "bin", "java"),
-                InstalledTools.commandLineJar(),
+                command(),
                 OpenableSnapshots.file("snapshot.snap").toAbsolutePath(),
                 folder.resolve("keys"));
     String output =
@@ -80,15 +76,12 @@ final class TerminalIT {
         new Terminal(folder, environment)
             .run(
                 """
-                '%s' -jar '%s' kv get secret/app/db --field password --snapshot '%s'
+                %s kv get secret/app/db --field password --snapshot '%s'
                 left=nothing
                 read -t 1 -r left || true
                 echo "For the shell: $left"
                 """
-                    .formatted(
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        InstalledTools.commandLineJar(),
-                        OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
+                    .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
                 text ->
                     text.endsWith("1 of 3 (hidden): ")
                         ? String.join("\n", KEYS) + "\n" + KEYS.getFirst()
@@ -104,14 +97,65 @@ final class TerminalIT {
         new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
             .run(
                 """
-                '%s' -jar '%s' kv list --snapshot '%s' || echo "Exit code $?"
+                %s kv list --snapshot '%s' || echo "Exit code $?"
                 stty -a
                 """
-                    .formatted(
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        InstalledTools.commandLineJar(),
-                        OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
+                    .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath()),
                 text -> text.endsWith("1 of 3 (hidden): ") ? Terminal.CTRL_C : "");
     assertThat(output).contains("Interrupted.", "Exit code 130", " icanon", " echo ");
+  }
+
+  @Test
+  void onlyATerminalGetsWrappedLinesAndColours() throws Exception {
+    String output =
+        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
+            .run(
+                """
+                stty cols 50
+                %s list a || true
+                NO_COLOR=1 %1$s list a || true
+                %1$s list a 2> errors || true
+                """
+                    .formatted(command()),
+                _ -> "");
+
+    String plain = Files.readString(folder.resolve("errors")).replace("\n", "\r\n");
+    assertThat(plain)
+        .startsWith("Argument 2 is one too many for 'list'. It isn't shown")
+        .doesNotContain("\u001b");
+    assertThat(output)
+        .startsWith("\u001b[31mArgument 2 is one too many for 'list'. It isn't\r\nshown")
+        .endsWith(plain)
+        .containsOnlyOnce("\u001b[31m");
+  }
+
+  @Test
+  void bashCompletesCommandsAndOptions() throws Exception {
+    String output =
+        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
+            .run(
+                """
+                set +e
+                source <(%s completion bash)
+                complete -p ./vault-snapshot
+                for COMP_LINE in 'vault-snapshot reco' './vault-snapshot recover --overw'; do
+                  COMP_WORDS=($COMP_LINE)
+                  COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                  _complete_vault-snapshot
+                  echo "<${COMPREPLY[*]}>"
+                done
+                """
+                    .formatted(command()),
+                _ -> "");
+
+    assertThat(output)
+        .contains("-F _complete_vault-snapshot ./vault-snapshot", "<recover>", "<--overwrite>");
+  }
+
+  private static String command() {
+    return "'%s' -jar '%s'"
+        .formatted(
+            Path.of(System.getProperty("java.home"), "bin", "java"),
+            InstalledTools.commandLineJar());
   }
 }

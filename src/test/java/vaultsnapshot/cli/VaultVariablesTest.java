@@ -90,6 +90,71 @@ final class VaultVariablesTest {
   }
 
   @Test
+  void tokenHelperWinsOverAnOldTokenFile(@TempDir Path home) throws IOException {
+    Files.writeString(home.resolve(".vault-token"), "old");
+    Path helper = helper(home, "echo \"$1 $VAULT_ADDR\" >> \"$HOME/calls\"; echo new");
+    Files.writeString(
+        home.resolve(".vault"),
+        "# token_helper = \"/former\"\r\ntoken_helper = \"%s\"\r\n".formatted(helper));
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEqualTo("new");
+    assertThat(Files.readString(home.resolve("calls"))).matches("get http://\\S+\n");
+
+    helper(home, "true");
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEmpty();
+    assertThat(cli.err()).contains("run 'vault login'");
+
+    helper(home, "echo half; exit 7");
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEmpty();
+    assertThat(cli.err()).contains("The token helper " + helper + " failed with exit code 7");
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of("VAULT_TOKEN", "set"))).isEqualTo("set");
+    run(Map.of("HOME", home.toString()), "verify", "missing");
+    assertThat(cli.err()).doesNotContain("token helper");
+  }
+
+  @Test
+  void tokenIsFoundInEachPlaceOfBothProducts(@TempDir Path home) throws IOException {
+    Files.writeString(home.resolve(".vault-token"), "file");
+    Files.writeString(home.resolve(".vault"), "the password of Ansible's vault");
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEqualTo("file");
+
+    String other = Files.writeString(home.resolve("other"), "other\n").toString();
+    assertThat(sentToken(home, "BAO_ADDR", Map.of("BAO_TOKEN_PATH", other))).isEqualTo("other");
+
+    String json = "{\"token_helper\": \"%s\"}".formatted(helper(home, "echo helped"));
+    Files.writeString(home.resolve("config"), json);
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of("VAULT_CONFIG_PATH", "~/config")))
+        .isEqualTo("helped");
+    assertThat(sentToken(home, "BAO_ADDR", Map.of("BAO_CONFIG_PATH", "~/config")))
+        .isEqualTo("helped");
+
+    Files.writeString(home.resolve(".vault"), json);
+    assertThat(sentToken(home, "BAO_ADDR", Map.of())).as("bao ignores ~/.vault").isEqualTo("file");
+    Files.move(home.resolve(".vault"), home.resolve(".bao"));
+    assertThat(sentToken(home, "BAO_ADDR", Map.of())).isEqualTo("helped");
+    assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEqualTo("helped");
+  }
+
+  private static Path helper(Path home, String script) throws IOException {
+    Path helper = Files.writeString(home.resolve("token helper"), "#!/bin/sh\n" + script + "\n");
+    assertThat(helper.toFile().setExecutable(true)).isTrue();
+    return helper;
+  }
+
+  /** Returns the token that a command sends, or an empty text. */
+  private String sentToken(Path home, String addressVariable, Map<String, String> others) {
+    try (FakeVault node = FakeVault.startWithoutTls().asLeader()) {
+      Map<String, String> variables = new HashMap<>(others);
+      variables.put(addressVariable, node.address().toString());
+      variables.put("HOME", home.toString());
+      run(variables, "raft", "peers");
+      return node.requests("/v1/sys/storage/raft/configuration").stream()
+          .map(request -> request.getHeaders().get("X-Vault-Token"))
+          .findFirst()
+          .orElse("");
+    }
+  }
+
+  @Test
   void joinUsesTheTlsVariablesForTheLeaderToo(@TempDir Path folder) throws IOException {
     HeldCertificate client = SharedCertificates.CA.clientCertificate("node");
     Path cas = Files.createDirectory(folder.resolve("cas"));

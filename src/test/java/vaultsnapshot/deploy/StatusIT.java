@@ -75,6 +75,12 @@ final class StatusIT {
           .asString()
           .matches(stack.name + " +2\\d min ago +every hour +passed, 9 h ago +- +never +none");
       assertThat(output(cli.run("check --cluster " + stack.name), 0)).contains("All is well.");
+      assertThat(
+              Json.object(output(cli.run("check --json --cluster " + stack.name), 0))
+                  .orElseThrow()
+                  .toString())
+          .startsWith("{\"passed\":true,\"checks\":[{\"check\":")
+          .contains("\"healthy\":true");
       JsonObject json = Json.object(output(cli.run("status --json"), 0)).orElseThrow();
       assertThat(Json.objects(json, "clusters").getFirst().toString())
           .contains(

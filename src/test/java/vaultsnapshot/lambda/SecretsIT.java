@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.WrongPlaces;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.SharedCertificates;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -166,6 +168,43 @@ final class SecretsIT {
       readBucket(deployment);
     }
     assertNoSecretWasFound();
+  }
+
+  /** Each value of each command gets a token and a key in turn, with servers that answer. */
+  @Test
+  void secretInTheWrongPlaceIsNotRepeated() {
+    try (LocalCluster openBao = LocalCluster.start(1)) {
+      openBao.ca().writePem(folder.resolve("ca.pem"));
+      new BaoSetup(openBao.admin()).kv("app").write("db", Map.of("password", VALUE));
+      Map<String, String> variables =
+          new HashMap<>(FunctionSetup.create(new JsonObject()).environment());
+      variables.put("VAULT_ADDR", openBao.vaultAddress());
+      variables.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
+      variables.put("VAULT_TOKEN", openBao.keys().rootToken());
+      CommandRunner cli = new CommandRunner(variables);
+      assertThat(cli.run("snapshot").exitCode()).isZero();
+      List<String> keys = openBao.keys().unsealKeys().subList(0, openBao.keys().threshold());
+      // Each has the mark in each of its folders, if it is taken for a path.
+      List<String> secrets =
+          List.of(
+              "hvs.CAESI" + MARK + "x7Qk9LmNp2RsT4uVw",
+              "Zq8" + MARK + "XwYt/K3" + MARK + "LmN+pQ7rS/" + MARK + "U9vWab",
+              "c0ffee".repeat(11));
+      List<List<String>> places = WrongPlaces.ofAllCommands();
+      assertThat(places).hasSizeGreaterThan(100);
+      for (List<String> place : places) {
+        for (String secret : secrets) {
+          String[] arguments =
+              place.stream()
+                  .map(word -> word.replace(WrongPlaces.SECRET, secret))
+                  .toArray(String[]::new);
+          CommandLineProcess.Result result = cli.answer(keys, arguments);
+          assertThat(result.out() + result.err())
+              .as(String.join(" ", arguments))
+              .doesNotContainIgnoringCase(MARK, "c0ffee", "Internal error");
+        }
+      }
+    }
   }
 
   private String run(CommandLineProcess cli, List<String> answers, String... arguments) {

@@ -1,10 +1,12 @@
 package vaultsnapshot.cli.backups;
 
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Amounts;
 
 /** The options that {@code snapshot} and {@code backup} share. */
 public final class BackupOptions {
@@ -28,13 +30,17 @@ public final class BackupOptions {
     return label;
   }
 
-  /** Returns the command's result. */
-  public String describe(Receipt receipt) {
-    if (json) {
-      return receipt.toJson().strip();
-    }
+  /** Prints the command's result. */
+  public void print(CommandContext context, Receipt receipt) {
     Receipt.StoredObject object = receipt.object();
-    return "%s s3://%s/%s, %d bytes"
-        .formatted(receipt.status().label(), object.bucket(), object.key(), object.sizeBytes());
+    context.printData(
+        json
+            ? receipt.toJson().strip()
+            : "%s s3://%s/%s, %s"
+                .formatted(
+                    receipt.status().label(),
+                    object.bucket(),
+                    object.key(),
+                    Amounts.size(object.sizeBytes())));
   }
 }

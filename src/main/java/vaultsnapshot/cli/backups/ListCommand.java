@@ -19,23 +19,21 @@ import vaultsnapshot.core.catalog.SnapshotPageReader;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Amounts;
 
 /** Lists the stored snapshots. */
 @Command(
     name = "list",
     mixinStandardHelpOptions = true,
-    header = "List the snapshots in S3, newest first.")
+    header = "List the snapshots in S3, newest first.",
+    footer = {"  vault-snapshot list", "  vault-snapshot list --since 7d --cluster production"})
 public final class ListCommand implements Callable<Integer> {
   private final CommandContext context;
 
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      converter = TimeConverter.class,
-      description = {
-        "List only snapshots since a UTC date or time, such as",
-        "2026-11-22 or 2026-11-22T02:00:00Z."
-      })
+      description = "List only snapshots since then: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(
@@ -69,7 +67,7 @@ public final class ListCommand implements Callable<Integer> {
       SnapshotPage page =
           new SnapshotPageReader(store.catalog(), store.settings().cluster(), context::note)
               .page(since, first, limit);
-      context.print(json ? page.toJson().strip() : text(page));
+      context.printData(json ? page.toJson().strip() : text(page));
       String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
       note.lines().forEach(context::note);
       reportEarlyDeletions(store);
@@ -89,16 +87,19 @@ public final class ListCommand implements Callable<Integer> {
     }
   }
 
-  private static String text(SnapshotPage page) {
+  private String text(SnapshotPage page) {
+    // Scripts compute with this column.
+    boolean exact = context.layouts().out().isPlain();
     TextTable table =
-        new TextTable(2, 3).row("TIME", "KEPT UNTIL", "BYTES", "INDEX", "STATE", "KEY");
+        new TextTable(2, 3)
+            .row("TIME", "KEPT UNTIL", exact ? "BYTES" : "SIZE", "INDEX", "STATE", "KEY");
     for (SnapshotPage.Entry entry : page.entries()) {
       Optional<String> lastDay =
           entry.keptUntil().map(end -> end.toString().replaceFirst("T.*", ""));
       table.row(
           entry.takenAt().toString(),
           lastDay.or(entry::retention).orElse("newest"),
-          Long.toString(entry.sizeBytes()),
+          exact ? Long.toString(entry.sizeBytes()) : Amounts.size(entry.sizeBytes()),
           entry.raftIndex().map(index -> Long.toString(index)).orElse("?"),
           entry.unverifiedReason().orElse("verified"),
           entry.key());

@@ -36,7 +36,7 @@ public final class ManualBackup {
    */
   public static Receipt take(CommandContext context, String label, boolean quiet)
       throws InvalidInputException, BackupException, InterruptedException {
-    Environment environment = context.environment();
+    Environment environment = context.environmentWithToken();
     Settings settings = Settings.read(environment);
     ClusterSecret secret = VaultVariables.read(environment);
     if (settings.storage().bucket().isEmpty()) {

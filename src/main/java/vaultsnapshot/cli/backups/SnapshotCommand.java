@@ -13,7 +13,11 @@ import vaultsnapshot.core.errors.InvalidInputException;
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
-    header = "Take a snapshot from this machine, and store it in S3.",
+    header = "Take a backup from this machine, with your own token.",
+    footer = {
+      "  vault-snapshot snapshot --cluster production",
+      "  vault-snapshot snapshot --cluster production --label before-upgrade"
+    },
     description =
         "The result is on standard output. A terminal also shows the progress and warnings. Without a terminal, the log is on standard error, as JSON.")
 public final class SnapshotCommand implements Callable<Integer> {
@@ -30,7 +34,7 @@ public final class SnapshotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InvalidInputException, BackupException, InterruptedException {
     formerOptions.refuseSecretFile();
-    context.print(options.describe(ManualBackup.take(context, options.label(), false)));
+    options.print(context, ManualBackup.take(context, options.label(), false));
     return ExitCode.SUCCESS;
   }
 }

@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.selection.KeyPrompt;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SnapshotFile;
-import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -37,13 +39,16 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     name = "spare-key",
     mixinStandardHelpOptions = true,
     header = "Let the recovery keys open snapshots if the KMS key is lost.",
+    footer = {
+      "  vault-snapshot spare-key",
+      "  vault-snapshot spare-key backup.snap --spare-key spare.json"
+    },
     description =
         "For clusters that unseal with AWS KMS. The command reads a snapshot while KMS works, asks for the recovery keys, encrypts the root key with them, and stores it in the cluster's folder. After each rekey, take a backup and run it again.")
 public final class SpareKeyCommand implements Callable<Integer> {
   private final CommandContext context;
 
-  @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
-  private String argument = SnapshotSelector.NEWEST;
+  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
 
   @Option(
       names = "--spare-key",
@@ -58,7 +63,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireDestination();
-    try (TemporarySnapshot snapshot = TemporarySnapshot.fetch(context, argument)) {
+    try (TemporarySnapshot snapshot = TemporarySnapshot.fetch(context, chosen.value())) {
       SpareKey spare = make(snapshot.read());
       String location = file.isPresent() ? write(file.get(), spare) : store(snapshot, spare);
       context.print("Stored the spare key as " + location);
@@ -67,10 +72,11 @@ public final class SpareKeyCommand implements Callable<Integer> {
               ? "Keep it with the snapshots. No audit checks it, so create a new one after each rekey."
               : "The daily audit reports if it no longer fits, for example after a rekey.");
       context.print(
-          "To rehearse, run: vault-snapshot verify %s --decrypt --without-kms%s"
+          "To rehearse, run: vault-snapshot verify %s --decrypt --without-kms%s%s"
               .formatted(
                   Printable.shellWord(snapshot.location()),
-                  file.isPresent() ? " --spare-key " + Printable.shellWord(location) : ""));
+                  file.isPresent() ? " --spare-key " + Printable.shellWord(location) : "",
+                  AwsLogin.typedOptions()));
     }
     return ExitCode.SUCCESS;
   }
@@ -78,8 +84,8 @@ public final class SpareKeyCommand implements Callable<Integer> {
   /** Fails before the holders of the keys have typed them. */
   private void requireDestination() throws InvalidInputException {
     if (file.isEmpty()) {
-      if (SnapshotFile.find(argument).isPresent()
-          || CatalogConnection.foreignKey(argument).isPresent()) {
+      if (SnapshotFile.find(chosen.value()).isPresent()
+          || CatalogConnection.foreignKey(chosen.value()).isPresent()) {
         throw new InvalidInputException(
             "--spare-key",
             "is missing. This snapshot isn't in a cluster's folder, so name a file for the spare key");
@@ -110,9 +116,8 @@ public final class SpareKeyCommand implements Callable<Integer> {
     return """
     A spare key changes who can read this cluster's secrets:
       - Any %d of the recovery keys, a snapshot and the spare key open every secret, without KMS.
-      - You can't take this back. With one old snapshot, they also open later ones, until you have run
-        both 'vault operator rotate' and a rekey of the root key. Even then, they open each entry that
-        wasn't written again.
+      - You can't take this back. The key that they find in one snapshot also opens later snapshots.
+      - To lock them out of new data, run 'vault operator rotate' and rekey the root key. They can still read each secret that wasn't written again afterwards.
       - It doesn't help if the KMS key of the bucket is lost.
     It fits the cluster's keys of %s. After a later rekey, take a backup first.
     To create it, enter the recovery keys. To stop, press Ctrl-C.\

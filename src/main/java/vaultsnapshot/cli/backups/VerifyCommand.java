@@ -32,6 +32,7 @@ import vaultsnapshot.core.catalog.VerificationReport.Finding;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 
@@ -39,7 +40,12 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    header = "Check snapshots in S3 or in a file.",
+    header = "Read whole snapshots, and test that they are undamaged.",
+    footer = {
+      "  vault-snapshot verify newest",
+      "  vault-snapshot verify --since 7d",
+      "  vault-snapshot verify backup.snap --decrypt"
+    },
     description =
         "The command reads each snapshot completely. It compares snapshots in S3 with their receipts and with S3's checksums.")
 public final class VerifyCommand implements Callable<Integer> {
@@ -53,11 +59,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      converter = TimeConverter.class,
-      description = {
-        "Check all snapshots since a UTC date or time, such as",
-        "2026-11-22 or 2026-11-22T02:00:00Z."
-      })
+      description = "Check all snapshots since then: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(names = "--all", description = "Check all snapshots.")
@@ -85,9 +87,8 @@ public final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (decrypt) {
-      if (all || json || since.isPresent()) {
-        throw new InvalidInputException(
-            "--decrypt", "can't be combined with --all, --since or --json");
+      if (all || since.isPresent()) {
+        throw new InvalidInputException("--decrypt", "can't be combined with --all or --since");
       }
       return decrypt();
     }
@@ -101,9 +102,22 @@ public final class VerifyCommand implements Callable<Integer> {
     VerificationReport report =
         new VerificationReport(hasNoReceipt ? List.of(print(verifyAlone())) : verifyStored());
     if (json) {
-      context.print(report.toJson().strip());
+      context.printData(report.toJson().strip());
+    } else {
+      printVerdict(report);
     }
     return report.passed() ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+  }
+
+  /** It goes to standard error, because scripts read one line for each snapshot. */
+  private void printVerdict(VerificationReport report) {
+    String all = Amounts.count(report.snapshots().size(), "snapshot");
+    if (report.passed()) {
+      context.note("Passed: %s, complete and undamaged.".formatted(all));
+    } else {
+      long bad = report.snapshots().stream().filter(one -> !one.problems().isEmpty()).count();
+      context.fail("Failed: %d of %s. Don't restore one that is marked BAD.".formatted(bad, all));
+    }
   }
 
   private Finding verifyAlone() throws IOException, InterruptedException {
@@ -138,7 +152,8 @@ public final class VerifyCommand implements Callable<Integer> {
         TemporarySnapshot file = TemporarySnapshot.fetch(context, chosen.value());
         OpenSnapshot opened =
             withoutKms ? unsealer.unsealWithSpareKey(file.read()) : unsealer.unseal(file.read())) {
-      opened.decryptAll().forEach((kind, count) -> context.print(count + " entries " + kind));
+      new DecryptionReport(file.location(), opened.decryptAll(), opened.isAuthentic())
+          .print(context, json);
     }
     return ExitCode.SUCCESS;
   }

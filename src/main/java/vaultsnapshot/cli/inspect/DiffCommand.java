@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.inspect;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +41,13 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     name = "diff",
     mixinStandardHelpOptions = true,
     header = "Show what was added, changed or deleted, and when.",
+    footer = {
+      "  vault-snapshot diff newest",
+      "  vault-snapshot diff 2026-11-21 2026-11-22 --path secret/app",
+      "  vault-snapshot diff --since 2d"
+    },
     description = "You need the unseal keys. The output contains paths and names, but no secrets.")
 public final class DiffCommand implements Callable<Integer> {
-  /** The time in a name selects its snapshot if the download began at most this much later. */
-  private static final Duration MAX_START = Duration.ofMinutes(5).minusSeconds(1);
 
   private final CommandContext context;
 
@@ -66,8 +68,7 @@ public final class DiffCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      converter = TimeConverter.class,
-      description = "Count the changes up to each snapshot since a UTC date or time.")
+      description = "Count the changes up to each snapshot since then: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(
@@ -225,8 +226,8 @@ public final class DiffCommand implements Callable<Integer> {
     }
     if (chosen.size() < 2) {
       throw new ExplainedException(
-          "There are no two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: vault-snapshot diff newest"
-              .formatted(start));
+          "There are no two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: vault-snapshot diff newest%s"
+              .formatted(start, context.sharedOptions()));
     }
     return chosen;
   }
@@ -252,9 +253,7 @@ public final class DiffCommand implements Callable<Integer> {
       SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     SelectedSnapshot selected = SnapshotInBucket.select(store, listed.name().key());
-    Instant named = listed.name().scheduledAt();
-    // If Lambda delivered the event late, the time in the name selects an earlier snapshot.
-    Instant time = selected.takenAt().filter(named.plus(MAX_START)::isBefore).orElse(named);
+    Instant time = selected.takenAt().orElse(listed.name().scheduledAt());
     TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
     try {
       SealedSnapshot sealed = file.read();

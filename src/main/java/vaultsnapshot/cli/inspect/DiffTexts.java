@@ -11,9 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
@@ -40,14 +42,14 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
 
   static String download(List<ListedSnapshot> snapshots) {
     long bytes = snapshots.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
-    return "Downloading %d snapshots (%,d MB), one after the other."
-        .formatted(snapshots.size(), Math.ceilDiv(bytes, 1_000_000));
+    return "Downloading %d snapshots (%s), one after the other."
+        .formatted(snapshots.size(), Amounts.size(bytes));
   }
 
   void printChanges(Interval interval) {
     SnapshotDiff diff = interval.diff();
     if (json) {
-      context.print(RecordJson.print(toJson(interval)).strip());
+      context.printData(RecordJson.print(toJson(interval)).strip());
     } else {
       int width =
           diff.changes().stream()
@@ -56,7 +58,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
               .max()
               .orElse(1);
       for (Change change : diff.changes()) {
-        context.print(
+        context.printData(
             ("%-" + width + "s  %s").formatted(start(change), details(change, diff)).strip());
       }
     }
@@ -81,7 +83,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
               ? start(changes.getFirst()) + "  " + details(changes.getFirst(), diff)
               : "");
     }
-    context.print(
+    context.printData(
         json
             ? RecordJson.print(
                     Json.of("intervals", intervals.stream().map(DiffTexts::toJson).toList()))
@@ -97,12 +99,13 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
         .max(Comparator.comparingLong(interval -> interval.diff().count(Kind.DELETED)))
         .ifPresent(worst ->
             context.note(
-                "To see the changes until %s, run:\n  vault-snapshot diff %s %s%s"
+                "To see the changes until %s, run:\n  vault-snapshot diff %s %s%s%s"
                     .formatted(
                         worst.until(),
                         Printable.shellWord(worst.from()),
                         Printable.shellWord(worst.to()),
-                        withLines ? " --path " + Printable.shellWord(scope.path()) : "")));
+                        withLines ? " --path " + Printable.shellWord(scope.path()) : "",
+                        AwsLogin.typedOptions())));
   }
 
   /** A mistyped path or a forgotten variable mustn't look as if nothing had happened. */
@@ -139,17 +142,18 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
     switch (change.subject()) {
       case RECORD -> details.add("record in the storage");
       case LOCKED_NAMESPACE ->
-          details.add(count(entries, "record") + " in a namespace with its own unseal keys");
+          details.add(
+              Amounts.count(entries, "record") + " in a namespace with its own unseal keys");
       case ENGINE, LOGIN_METHOD, ITEM ->
           change.fields().forEach(field -> details.add(describe(field)));
     }
     if (change.kind() != Kind.CHANGED && change.entries().isPresent()) {
       String engine = change.subject() == Change.Subject.ENGINE ? "engine" : "login method";
-      details.add("%s with %d %s".formatted(engine, entries, entries == 1 ? "entry" : "entries"));
+      details.add(engine + " with " + Amounts.count(entries, "entry"));
     }
     change
         .secretIds()
-        .map(number -> count(number, "secret ID"))
+        .map(number -> Amounts.count(number, "secret ID"))
         .map(ids -> change.kind() == Kind.CHANGED ? ids + " destroyed" : "with " + ids)
         .ifPresent(details::add);
     return details;
@@ -204,7 +208,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
   private static String summary(SnapshotDiff diff) {
     List<String> hidden = new ArrayList<>();
     if (diff.outside() > 0) {
-      hidden.add(count(diff.outside(), "change") + " at other paths");
+      hidden.add(Amounts.count(diff.outside(), "change") + " at other paths");
     }
     if (!diff.noise().isEmpty()) {
       long records = diff.noise().values().stream().mapToLong(Long::longValue).sum();
@@ -214,7 +218,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
               .map(Map.Entry::getKey)
               .toList();
       hidden.add(
-          count(records, "record")
+          Amounts.count(records, "record")
               + " of "
               + String.join(", ", kinds).replaceFirst(", (?=[^,]*$)", " and "));
     }
@@ -245,9 +249,5 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
     int more = all.size() - MAX_LISTED;
     return String.join(separator, all.stream().limit(MAX_LISTED).toList())
         + (more > 0 ? " and %d more".formatted(more) : "");
-  }
-
-  private static String count(long number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
   }
 }

@@ -33,7 +33,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
-    header = "Show the secrets in a snapshot.",
+    header = "List and print the KV secrets in a snapshot.",
+    footer = {"  vault-snapshot kv list secret/app", "  vault-snapshot kv get secret/app/db"},
     description =
         "You need the unseal keys that were valid when the snapshot was taken. See docs/open.md.",
     synopsisSubcommandLabel = "COMMAND")
@@ -44,6 +45,10 @@ public record KvCommand(CommandContext context) {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
+      footer = {
+        "  vault-snapshot kv list",
+        "  vault-snapshot kv list secret/app --snapshot 2026-11-22"
+      },
       description = "List secrets with their newest version and its time.")
   int list(
       @Mixin SnapshotOption snapshot,
@@ -52,7 +57,8 @@ public record KvCommand(CommandContext context) {
               arity = "0..1",
               defaultValue = "",
               description = "List only this path and the secrets below it.")
-          String path)
+          String path,
+      @Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
     if (path.endsWith(".snap")
         && snapshot.argument().equals(SnapshotSelector.NEWEST)
@@ -65,21 +71,37 @@ public record KvCommand(CommandContext context) {
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
       String folder = SecretPath.strip(path);
       String prefix = opened.namespacePrefix(context.namespace(), folder + "/");
-      KvListing listing = new KvListing(context, prefix);
-      try {
-        secrets(opened, prefix)
-            .list(SecretPath.strip((folder + "/").substring(prefix.length())), listing::add);
-      } finally {
-        listing.finish();
-      }
+      String start = SecretPath.strip((folder + "/").substring(prefix.length()));
+      boolean isEmpty =
+          json ? listAsJson(opened, prefix, start) : listAsTable(opened, prefix, start);
       noteOtherNamespaces(opened, prefix);
-      if (listing.isEmpty()) {
+      if (isEmpty) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot."
                 .formatted(folder.isEmpty() ? "" : " at " + folder));
       }
     }
     return ExitCode.SUCCESS;
+  }
+
+  /** Returns whether there was nothing to list. */
+  private boolean listAsTable(OpenSnapshot opened, String prefix, String start)
+      throws IOException, InterruptedException {
+    KvListing listing = new KvListing(context, prefix);
+    try {
+      secrets(opened, prefix).list(start, listing::add);
+    } finally {
+      listing.finish();
+    }
+    return listing.isEmpty();
+  }
+
+  private boolean listAsJson(OpenSnapshot opened, String prefix, String start)
+      throws IOException, InterruptedException {
+    KvJsonListing listing = new KvJsonListing(context, prefix);
+    secrets(opened, prefix).list(start, listing::add);
+    listing.finish();
+    return listing.isEmpty();
   }
 
   /** Returns the secrets of the namespace that VAULT_NAMESPACE and the path's prefix name. */
@@ -108,6 +130,10 @@ public record KvCommand(CommandContext context) {
   @Command(
       name = "get",
       mixinStandardHelpOptions = true,
+      footer = {
+        "  vault-snapshot kv get secret/app/db",
+        "  vault-snapshot kv get secret/app/db --field password --snapshot backup.snap"
+      },
       description = "Print a secret in the format of 'vault kv get'.")
   int get(
       @Mixin SnapshotOption snapshot,
@@ -132,7 +158,8 @@ public record KvCommand(CommandContext context) {
               paramLabel = "FORMAT",
               defaultValue = "table",
               description = "Print a 'table' (default) or 'json'.")
-          Format format)
+          Format format,
+      @Option(names = "--json", description = "The same as --format json.") boolean json)
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot opened = snapshot.unseal(context, file.read())) {
@@ -149,7 +176,7 @@ public record KvCommand(CommandContext context) {
       }
       if (field.isPresent()) {
         printField(secret, field.get());
-      } else if (format == Format.json) {
+      } else if (json || format == Format.json) {
         printJson(secret);
       } else {
         secret.metadata().ifPresent(metadata -> printTable("Metadata", metadata));
@@ -196,13 +223,13 @@ public record KvCommand(CommandContext context) {
         secret.metadata().isPresent()
             ? Map.of("data", secret.data(), "metadata", secret.metadata().get())
             : secret.data();
-    context.print(JSON.toJson(Map.of("data", data)));
+    context.printData(JSON.toJson(Map.of("data", data)));
   }
 
   private void printTable(String title, JsonObject values) {
     TextTable table = new TextTable().row("Key", "Value").row("---", "-----");
     values.keySet().stream().sorted().forEach(key -> table.row(key, text(values.get(key))));
-    context.print("====== " + title + " ======\n" + table.text() + "\n");
+    context.printData("====== " + title + " ======\n" + table.text() + "\n");
   }
 
   private static String text(JsonElement value) {

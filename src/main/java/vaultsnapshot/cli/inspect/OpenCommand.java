@@ -3,9 +3,8 @@ package vaultsnapshot.cli.inspect;
 import java.io.File;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -14,6 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.restore.RestoreTexts;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -34,13 +34,15 @@ import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 @Command(
     name = "open",
     mixinStandardHelpOptions = true,
-    header = "Look into a snapshot with the usual tools.",
+    header = "Start a temporary server with a snapshot's data.",
+    footer = {
+      "  vault-snapshot open newest",
+      "  vault-snapshot open 2026-11-22 -- vault kv get secret/app/db"
+    },
     description =
         "The command starts the installed 'vault' or 'bao' as a temporary server with the snapshot's data. The server is reachable only from this machine and contacts no other system. Your cluster isn't changed.",
     customSynopsis = "vault-snapshot open [--record] SNAPSHOT [-- COMMAND...]")
 public final class OpenCommand implements Callable<Integer> {
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
   /** The time that the command has to end after Ctrl-C. */
   private static final int COMMAND_TIMEOUT_SECONDS = 5;
@@ -49,14 +51,19 @@ public final class OpenCommand implements Callable<Integer> {
 
   @Spec private CommandSpec specification = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
-  private String argument = "";
-
   @Parameters(
-      index = "1..*",
-      paramLabel = "COMMAND",
-      description =
-          "Run this command with the server's address and token, close the server, and exit with the command's exit code. Without a command, the server runs until you press Ctrl-C.")
+      paramLabel = "SNAPSHOT -- COMMAND",
+      hideParamSyntax = true,
+      description = {
+        SnapshotSelector.DESCRIPTION,
+        "The command after -- runs with the server's address and token, and gives the exit code. Without a command, the server runs until you press Ctrl-C."
+      })
+  private List<String> words = List.of();
+
+  @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
+  private Optional<String> option = Optional.empty();
+
+  private String argument = "";
   private List<String> command = List.of();
 
   @Option(
@@ -72,7 +79,7 @@ public final class OpenCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    requireSeparator();
+    splitWords();
     if (record) {
       return RestoreTestRecord.forSnapshot(context, argument).run(this::openAndRun);
     }
@@ -86,12 +93,21 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  private void requireSeparator() throws InvalidInputException {
-    boolean expected = specification.commandLine().getParseResult().originalArgs().contains("--");
-    if (expected == command.isEmpty() || (record && command.isEmpty())) {
+  /** Picocli drops the separator, so its place shows only in the original arguments. */
+  private void splitWords() throws InvalidInputException {
+    List<String> typed = specification.commandLine().getParseResult().expandedArgs();
+    int separator = typed.indexOf("--");
+    int before = words.size() - (separator < 0 ? 0 : typed.size() - separator - 1);
+    // In "open -- FILE COMMAND", the separator also protects a file whose name begins with a dash.
+    if (before == 0 && option.isEmpty() && !words.isEmpty()) {
+      before = 1;
+    }
+    command = words.subList(before, words.size());
+    if (before > 1 || (command.isEmpty() && (record || separator >= 0))) {
       throw new InvalidInputException(
           "Arguments", "write the command after --, as in: open newest -- vault kv get a/b");
     }
+    argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
   }
 
   /** Notices a mistyped command before the download. */
@@ -119,10 +135,10 @@ public final class OpenCommand implements Callable<Integer> {
         TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
         try {
           context.note("Waiting until the server has loaded the snapshot.");
-          context.err().print(RestoreTexts.report(server.load(source, deadline)));
+          RestoreTexts.report(server.load(source, deadline)).lines().forEach(context::note);
           context.note(
               "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
-          String time = selected.takenAt().map(TIME::format).map(", %s,"::formatted).orElse("");
+          String time = selected.takenAt().map(", %s,"::formatted).orElse("");
           context.note(
               selected.title() + time + " is open. Nothing that you do here changes your cluster.");
           return server;
@@ -136,7 +152,7 @@ public final class OpenCommand implements Callable<Integer> {
 
   /** Shows how to use the server, and waits for Ctrl-C. */
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
-    context.print(new ServerVariables(server).exports(context.variables()));
+    context.printData(new ServerVariables(server).exports(context.variables()));
     if (server.hasWebPage(Deadlines.lookUp())) {
       context.print("Web page: " + server.address() + "/ui");
     }

@@ -25,8 +25,7 @@ record RestoreTestRecord(CommandContext context, ClusterMetrics metrics) {
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       Optional<AwsAccount> ofStack = context.cluster().accountOf(store.settings().bucket());
-      AwsAccount account =
-          ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell(Optional.empty());
+      AwsAccount account = ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell();
       return new RestoreTestRecord(
           context, new ClusterMetrics(account, store.settings().cluster()));
     }

@@ -18,20 +18,20 @@ public final class ClusterLogin {
 
   /** Checks the variables and creates a client, which the caller closes. */
   public static VaultClient connect(CommandContext context) throws InvalidInputException {
-    Environment environment = context.environment();
+    Environment environment = context.environmentWithToken();
     VaultVariables.token(environment);
     VaultSettings settings = VaultVariables.settings(environment);
     environment.problems().throwIfAny("Settings");
     return new VaultClient(settings, Deadlines.transfer());
   }
 
-  public static Secret token(CommandContext context) {
-    return new Secret(VaultVariables.token(context.environment()));
+  public static Secret token(CommandContext context) throws InvalidInputException {
+    return new Secret(VaultVariables.token(context.environmentWithToken()));
   }
 
   /** Returns a session with the active node. */
   public static VaultSession logIn(CommandContext context, VaultClient vault)
-      throws VaultException, InterruptedException {
+      throws InvalidInputException, VaultException, InterruptedException {
     return vault.login(vault.findActiveNode(), new Login.Token(token(context)));
   }
 }

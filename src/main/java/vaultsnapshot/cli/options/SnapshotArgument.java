@@ -14,11 +14,31 @@ public final class SnapshotArgument {
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
   private Optional<String> option = Optional.empty();
 
+  /** Returns the snapshot, or the newest one if none is named. */
   public String value() throws InvalidInputException {
+    return either(argument, option).orElse(SnapshotSelector.NEWEST);
+  }
+
+  /** Returns the snapshot of a command that must not guess it. */
+  public String required() throws InvalidInputException {
+    return required(argument, option);
+  }
+
+  public static String required(Optional<String> argument, Optional<String> option)
+      throws InvalidInputException {
+    return either(argument, option)
+        .orElseThrow(() ->
+            new InvalidInputException(
+                "Arguments",
+                "SNAPSHOT is missing. Type 'newest', a time or a file. 'vault-snapshot list' shows all snapshots."));
+  }
+
+  private static Optional<String> either(Optional<String> argument, Optional<String> option)
+      throws InvalidInputException {
     if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {
       throw new InvalidInputException(
           "--snapshot", "names another snapshot than the argument. Name only one");
     }
-    return argument.or(() -> option).orElse(SnapshotSelector.NEWEST);
+    return argument.or(() -> option);
   }
 }

@@ -15,6 +15,7 @@ public class SpareKeyOption {
   @Option(
       names = "--spare-key",
       paramLabel = "FILE",
+      order = 1,
       description =
           "If the KMS key is unavailable, use this spare key instead of those in the bucket.")
   private Optional<Path> file = Optional.empty();

@@ -35,7 +35,7 @@ record ClusterAccess(
   }
 
   /** Returns the API in the namespace in which the user types paths. */
-  DataApi api() {
+  DataApi api() throws InvalidInputException {
     return vault.data(ClusterLogin.token(context), context.namespace());
   }
 

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -17,11 +19,14 @@ import vaultsnapshot.recovery.cluster.PauseState;
 @Command(
     name = "end-pause",
     mixinStandardHelpOptions = true,
-    header = "End the pause that a killed 'recover' has left.",
+    header = "Let clients in again after a killed 'recover' or 'undo'.",
+    footer = {"  vault-snapshot end-pause", "  vault-snapshot end-pause --yes"},
     description =
         "The command shows who paused the clients and when. After you confirm, it sets the cluster's rate limits back. You need VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
   private final CommandContext context;
+
+  @Mixin private final YesOption yes = new YesOption();
 
   public EndPauseCommand(CommandContext context) {
     this.context = context;
@@ -41,7 +46,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       context.print(
           "A 'recover' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
               .formatted(pause.get().by(), pause.get().since(), api.node()));
-      if (!context.confirms("End the pause?")) {
+      if (!yes.confirms(context, "End the pause?")) {
         context.print("Nothing was changed. The clients may still be paused.");
         return ExitCode.FAILED;
       }

@@ -74,13 +74,13 @@ record PreparedRun(
   private boolean reportFailures(Map<String, String> failures, String advice) {
     CommandContext context = access.context();
     if (!failures.isEmpty()) {
-      context.note((RecoverTexts.failures(failures) + "\n" + advice).strip());
+      context.fail((RecoverTexts.failures(failures) + "\n" + advice).strip());
     }
     if (!plan.problems().isEmpty()) {
-      context.note(RecoverTexts.problems(plan));
+      context.fail(RecoverTexts.problems(plan));
     }
     if (!plan.obstacles().isEmpty()) {
-      context.note(RecoverTexts.obstacles(plan));
+      context.fail(RecoverTexts.obstacles(plan));
     }
     return failures.isEmpty() && plan.problems().isEmpty();
   }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SnapshotOption;
+import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
@@ -32,8 +33,12 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
-    abbreviateSynopsis = true,
-    header = "Bring secrets, roles, users or engines back from a snapshot.",
+    header = "Bring back the secrets, roles or engines that you name.",
+    footer = {
+      "  vault-snapshot recover secret/app/db",
+      "  vault-snapshot recover secret/app/ --snapshot 2026-11-22 --dry-run",
+      "  vault-snapshot recover auth/approle/role/web --overwrite"
+    },
     description =
         "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys. --whole needs today's keys. See docs/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
@@ -87,8 +92,8 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--exact", description = "Pause the clients if that keeps old IDs.")
   private boolean exact;
 
-  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
-  private boolean dryRun;
+  @Mixin private final PlanOptions planOptions = new PlanOptions();
+  @Mixin private final YesOption yes = new YesOption();
 
   @Mixin private final PauseStep pause;
 
@@ -129,7 +134,7 @@ public final class RecoverCommand implements Callable<Integer> {
                   oldCredentials ? typed.stream().map(access::complete).toList() : List.of()),
               version,
               permissions());
-      RecoverDialog dialog = new RecoverDialog(access, pause, dryRun);
+      RecoverDialog dialog = new RecoverDialog(access, pause, planOptions, yes);
       try (SnapshotSearch search = SnapshotSearch.of(dialog, snapshot.argument(), cluster, whole)) {
         return search.recover(request) ? ExitCode.SUCCESS : ExitCode.FAILED;
       }

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
+import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
@@ -12,7 +13,8 @@ import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
-record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) {
+record RecoverDialog(
+    ClusterAccess access, PauseStep pauseStep, PlanOptions options, YesOption yes) {
   /**
    * @param absent the paths that the snapshot doesn't have, with explanations
    * @param complete whether all others came back, or would
@@ -20,6 +22,10 @@ record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) 
    *     an obstacle stops the run
    */
   record Outcome(Map<WantedPath, String> absent, boolean complete, boolean stopsSearch) {}
+
+  boolean dryRun() {
+    return options.dryRun();
+  }
 
   CommandContext context() {
     return access.context();
@@ -39,7 +45,7 @@ record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) 
               && !run.plan().needsPause()
               && !request.may(Permission.EXACT)
               && request.selection().paths().stream().noneMatch(WantedPath::isCopy);
-      if (couldKeepIds && context().terminal() && !dryRun) {
+      if (couldKeepIds && context().terminal() && !dryRun()) {
         if (context().confirms(RecoverTexts.offerOfPause(run.plan()))) {
           run = PreparedRun.of(access, request.with(Permission.EXACT), file, opened, cluster);
         }
@@ -51,22 +57,23 @@ record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) 
     }
   }
 
-  private void show(PreparedRun run, OpenSnapshot opened, boolean couldKeepIds) throws IOException {
+  private void show(PreparedRun run, OpenSnapshot opened, boolean couldKeepIds)
+      throws IOException, InterruptedException {
     RecoveryPlan plan = run.plan();
-    Instant takenAt = opened.takenAt();
+    Instant takenAt = run.file().takenAt(opened);
     if (RecoverTexts.hasItems(plan)) {
       context().print("Compared with the snapshot of %s:".formatted(takenAt));
-      context().print(RecoverTexts.plan(plan));
+      context().print(RecoverTexts.plan(plan, options.folders(context())));
     }
     if (couldKeepIds) {
       context().print(RecoverTexts.EXACT_KEEPS_IDS);
     }
-    if (plan.writesAnything() && plan.obstacles().isEmpty() && !dryRun) {
+    if (plan.writesAnything() && plan.obstacles().isEmpty() && !dryRun()) {
       if (!plan.refusals().isEmpty()) {
-        context().print(RecoverTexts.failures(plan.refusals()));
+        context().printFailure(RecoverTexts.failures(plan.refusals()));
       }
       if (!plan.problems().isEmpty()) {
-        context().print(RecoverTexts.problems(plan));
+        context().printFailure(RecoverTexts.problems(plan));
       }
     }
     if (run.pause().isPresent()) {
@@ -79,9 +86,9 @@ record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) 
 
   private Outcome askAndWrite(PreparedRun run) throws IOException, InterruptedException {
     RecoveryPlan plan = run.plan();
-    if (dryRun || !plan.obstacles().isEmpty()) {
+    if (dryRun() || !plan.obstacles().isEmpty()) {
       boolean complete = run.reportFailures();
-      if (dryRun) {
+      if (dryRun()) {
         context().print(CommandContext.DRY_RUN);
       }
 
@@ -90,8 +97,8 @@ record RecoverDialog(ClusterAccess access, PauseStep pauseStep, boolean dryRun) 
     // An item needs the same answer whether or not it has moved into the pause.
     boolean needsYes = !plan.writes().isEmpty() || plan.pauseReplacesApi();
     if (needsYes
-        && !context()
-            .confirms("Write %s to %s?".formatted(RecoverTexts.subject(plan), access.address()))) {
+        && !yes.confirms(
+            context(), "Write %s to %s?".formatted(RecoverTexts.subject(plan), access.address()))) {
       context().print("Nothing was changed.");
       return new Outcome(plan.absent(), false, true);
     }

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.discovery.SealStatus;
@@ -40,13 +42,13 @@ final class RecoverTexts {
     return plan.same() > 0 || plan.decisions().size() > plan.pause().engines().size();
   }
 
-  static String plan(RecoveryPlan plan) {
+  static String plan(RecoveryPlan plan, FolderCounts folders) {
     Map<String, Difference> missing = plan.items(Action.ADD);
     plan.pause()
         .engines()
         .forEach(engine -> missing.remove(plan.request().show(engine.fullPath())));
     StringBuilder text = new StringBuilder(engines(plan));
-    text.append(list("Missing in Vault", missing, plan.paused()))
+    text.append(missing(missing, plan.paused(), folders))
         .append(list("Different, and will be replaced", plan.items(Action.REPLACE), plan.paused()))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
         .append(lost(plan.lostFields()))
@@ -138,7 +140,9 @@ final class RecoverTexts {
   }
 
   static String subject(Collection<String> paths) {
-    return paths.size() == 1 ? Printable.line(paths.iterator().next()) : paths.size() + " entries";
+    return paths.size() == 1
+        ? Printable.line(paths.iterator().next())
+        : Amounts.count(paths.size(), "entry");
   }
 
   /** Repeats what still differs, after a recovery that wrote nothing through the API. */
@@ -216,7 +220,7 @@ final class RecoverTexts {
     int planned = plan.writes().size();
     return result.recovered() == planned
         ? subject(plan.writes().keySet())
-        : "%d of %d entries".formatted(result.recovered(), planned);
+        : result.recovered() + " of " + Amounts.count(planned, "entry");
   }
 
   private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
@@ -258,9 +262,30 @@ final class RecoverTexts {
     return text.toString();
   }
 
+  private static String missing(
+      Map<String, Difference> items, Set<String> paused, FolderCounts folders) {
+    FolderCounts.Summary summary =
+        folders.summarize(
+            items.entrySet().stream()
+                .filter(
+                    item -> item.getValue().remarks().isEmpty() && !paused.contains(item.getKey()))
+                .map(Map.Entry::getKey)
+                .toList());
+    Map<String, Difference> single = new LinkedHashMap<>(items);
+    single.keySet().removeAll(summary.replaced());
+    return title("Missing in Vault", items) + lines(single, paused) + summary.lines();
+  }
+
   private static String list(String title, Map<String, Difference> items, Set<String> paused) {
-    StringBuilder text =
-        new StringBuilder(items.isEmpty() ? "" : title + ": " + items.size() + "\n");
+    return title(title, items) + lines(items, paused);
+  }
+
+  private static String title(String title, Map<String, Difference> items) {
+    return items.isEmpty() ? "" : title + ": " + items.size() + "\n";
+  }
+
+  private static String lines(Map<String, Difference> items, Set<String> paused) {
+    StringBuilder text = new StringBuilder();
     items.forEach((path, difference) -> {
       // An item can differ only in what can't be written.
       boolean hasOnlyProblems =

@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -27,8 +28,11 @@ import vaultsnapshot.recovery.undo.UndoChoice;
 @Command(
     name = "undo",
     mixinStandardHelpOptions = true,
-    abbreviateSynopsis = true,
-    header = "Take back the changes of an accident, and keep later work.",
+    header = "Take back all changes between two times, and keep later work.",
+    footer = {
+      "  vault-snapshot undo 2026-11-22T14:00Z 2026-11-22T15:00Z --dry-run",
+      "  vault-snapshot undo 2026-11-22T14:00Z --path identity/"
+    },
     description =
         "Takes back what 'diff FROM TO' shows, with the old IDs. Added items stay. Asks before it writes. You need VAULT_ADDR, an administrator's token, and today's unseal keys. See docs/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
@@ -75,8 +79,8 @@ public final class UndoCommand implements Callable<Integer> {
       description = "Also bring back this item's passwords and keys. You can repeat this option.")
   private List<String> oldCredentials = List.of();
 
-  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
-  private boolean dryRun;
+  @Mixin private final PlanOptions planOptions = new PlanOptions();
+  @Mixin private YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
 
   @Mixin private final PauseStep pause;
 
@@ -111,7 +115,8 @@ public final class UndoCommand implements Callable<Integer> {
                   ? "the running cluster at " + access.address()
                   : second.location()));
       boolean complete =
-          new UndoDialog(access, pause, dryRun).undo(choice, first, Optional.ofNullable(second));
+          new UndoDialog(access, pause, planOptions)
+              .undo(choice, first, Optional.ofNullable(second));
       return complete ? ExitCode.SUCCESS : ExitCode.FAILED;
     }
   }

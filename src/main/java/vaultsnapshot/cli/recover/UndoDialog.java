@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.undo.UndoResult;
 /**
  * Opens the snapshots of an undo, shows its plan, asks one question, writes, and checks the result.
  */
-record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
+record UndoDialog(ClusterAccess access, PauseStep pause, PlanOptions options) {
   /** Returns whether everything was taken back, or would be. */
   boolean undo(UndoChoice choice, SelectedSnapshot first, Optional<SelectedSnapshot> second)
       throws IOException, InterruptedException {
@@ -37,10 +37,10 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
         try (TemporarySnapshot toFile = TemporarySnapshot.copy(context, second.get());
             OpenSnapshot to = access.unsealer().unsealWith(toFile.read(), present)) {
           undo = new Undo(access.api(), choice, from, Optional.of(to), present);
-          end = to.takenAt();
+          end = toFile.takenAt(to);
         }
       }
-      UndoTexts texts = new UndoTexts(undo, from.takenAt(), end);
+      UndoTexts texts = new UndoTexts(undo, file.takenAt(from), end);
       Optional<RecoveryRequest> request = undo.request();
       if (request.isEmpty()) {
         context.print(texts.nothingToUndo());
@@ -52,7 +52,7 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
           new LaterSnapshots(access, present)
               .findLast(
                   undo.lostOriginals(run.plan()), first, second.map(SelectedSnapshot::location));
-      context.print(texts.plan(run.plan(), later));
+      context.print(texts.plan(run.plan(), later, options.folders(context)));
       run.pause().ifPresent(paused -> context.print(PauseTexts.plan(paused, from.isAuthentic())));
       return askAndWrite(undo, run, texts, cluster.run().target());
     }
@@ -62,11 +62,11 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
       throws IOException, InterruptedException {
     CommandContext context = access.context();
     RecoveryPlan plan = run.plan();
-    if (dryRun || !plan.obstacles().isEmpty() || !plan.writesAnything()) {
+    if (options.dryRun() || !plan.obstacles().isEmpty() || !plan.writesAnything()) {
       if (!plan.obstacles().isEmpty()) {
-        context.note(RecoverTexts.obstacles(plan));
+        context.fail(RecoverTexts.obstacles(plan));
       } else {
-        context.print(dryRun ? CommandContext.DRY_RUN : "Nothing was changed.");
+        context.print(options.dryRun() ? CommandContext.DRY_RUN : "Nothing was changed.");
       }
       return plan.obstacles().isEmpty()
           && plan.refusals().isEmpty()
@@ -91,7 +91,7 @@ record UndoDialog(ClusterAccess access, PauseStep pause, boolean dryRun) {
     if (complete) {
       context.print(texts.success());
     } else {
-      context.note(texts.failure(result));
+      context.fail(texts.failure(result));
     }
     return complete;
   }

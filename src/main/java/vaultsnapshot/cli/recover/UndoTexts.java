@@ -41,7 +41,7 @@ record UndoTexts(Undo undo, Instant from, Instant to) {
   /**
    * @param later the last snapshot that has a deleted engine or key, by the path of that
    */
-  String plan(RecoveryPlan plan, Map<String, String> later) {
+  String plan(RecoveryPlan plan, Map<String, String> later, FolderCounts folders) {
     Map<String, List<String>> comesBack = new TreeMap<>();
     Map<String, List<String>> goesBack = new TreeMap<>();
     Map<String, List<String>> stays = staying();
@@ -64,11 +64,23 @@ record UndoTexts(Undo undo, Instant from, Instant to) {
     plan.absent()
         .forEach(
             (path, reason) -> impossible.put(plan.request().show(path.path()), List.of(reason)));
+    FolderCounts.Summary summary =
+        folders.summarize(
+            comesBack.entrySet().stream()
+                .filter(item -> item.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList());
+    comesBack.keySet().removeAll(summary.replaced());
+    String returning =
+        comesBack.isEmpty() && !summary.replaced().isEmpty()
+            ? "Comes back\n"
+            : section("Comes back", comesBack);
     Map<String, List<String>> newer = new TreeMap<>();
     later.forEach((path, snapshot) -> newer.put(path, List.of(snapshot)));
     return ("Undoing the changes between %s and %s.\n".formatted(from, to)
             + section("Gets access again. Exclude what was removed on purpose", access(plan))
-            + section("Comes back", comesBack)
+            + returning
+            + summary.lines()
             + section("Goes back", goesBack)
             + section("Stays, or comes back only in part", stays)
             + section("Can't be undone", impossible)

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -15,6 +16,9 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
+  static final String NEW_SPARE_KEY =
+      "Warning: The spare key that you used doesn't open this cluster's new snapshots. After its first backup, create one for it: vault-snapshot spare-key";
+
   private NextSteps() {}
 
   /** Returns how to undo the restore. */
@@ -27,9 +31,13 @@ final class NextSteps {
     String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
     return """
     Backed up the present data. To bring it back later, run:
-      VAULT_ADDR=%s vault-snapshot restore %s%s\
+      VAULT_ADDR=%s vault-snapshot restore %s%s%s\
     """
-        .formatted(word(comparison.target().address()), Printable.shellWord(backup), move);
+        .formatted(
+            word(comparison.target().address()),
+            Printable.shellWord(backup),
+            move,
+            AwsLogin.typedOptions());
   }
 
   /** Returns how to find the snapshots from before a restore that began at this time. */

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -16,6 +17,8 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -27,15 +30,28 @@ import vaultsnapshot.core.vault.http.VaultException;
     name = "raft",
     mixinStandardHelpOptions = true,
     header = "Show or change the members of a cluster.",
+    footer = {"  vault-snapshot raft peers", "  vault-snapshot raft remove-peer vault-3"},
     description = "Set VAULT_ADDR. For 'peers' and 'remove-peer', also log in with 'vault login'.",
     synopsisSubcommandLabel = "COMMAND")
 public record RaftCommand(CommandContext context) {
 
-  @Command(name = "peers", mixinStandardHelpOptions = true, description = "List the members.")
-  int peers() throws InvalidInputException, VaultException, InterruptedException {
+  @Command(
+      name = "peers",
+      mixinStandardHelpOptions = true,
+      footer = {"  vault-snapshot raft peers", "  vault-snapshot raft peers --json"},
+      description = "List the members.")
+  int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
+      throws InvalidInputException, VaultException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connect(context)) {
+      List<RaftPeer> peers = ClusterLogin.logIn(context, vault).raft().peers();
+      if (json) {
+        context.printData(
+            RecordJson.print(Json.of("peers", peers.stream().map(RecordJson::tree).toList()))
+                .strip());
+        return ExitCode.SUCCESS;
+      }
       TextTable table = new TextTable().row("NODE", "ADDRESS", "STATE", "VOTER");
-      for (RaftPeer peer : ClusterLogin.logIn(context, vault).raft().peers()) {
+      for (RaftPeer peer : peers) {
         String state = peer.leader() ? "leader" : "follower";
         table.row(peer.nodeId(), peer.address(), state, Boolean.toString(peer.voter()));
       }
@@ -47,6 +63,7 @@ public record RaftCommand(CommandContext context) {
   @Command(
       name = "remove-peer",
       mixinStandardHelpOptions = true,
+      footer = {"  vault-snapshot raft peers", "  vault-snapshot raft remove-peer vault-3"},
       description = "Remove a member that won't come back.")
   int removePeer(
       @Parameters(paramLabel = "NODE", description = "The member's name, as 'raft peers' shows it.")
@@ -71,6 +88,10 @@ public record RaftCommand(CommandContext context) {
   @Command(
       name = "join",
       mixinStandardHelpOptions = true,
+      footer = {
+        "  vault-snapshot raft join https://vault-1.example.com:8200",
+        "  vault-snapshot raft peers"
+      },
       description = {
         "Add the new node at VAULT_ADDR to a cluster.",
         "The node gets VAULT_CACERT, VAULT_CLIENT_CERT and the private key in VAULT_CLIENT_KEY, so that it can reach the leader."
@@ -109,6 +130,7 @@ public record RaftCommand(CommandContext context) {
   @Command(
       name = "bootstrap",
       mixinStandardHelpOptions = true,
+      footer = {"  vault-snapshot raft bootstrap", "  vault-snapshot raft peers"},
       description = "Start a Raft cluster at VAULT_ADDR, only for ha_storage \"raft\".")
   int bootstrap() throws IOException, InterruptedException {
     VaultSettings settings = settings();

@@ -8,11 +8,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.FormerOptions;
 import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
+import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -57,15 +58,18 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
-    abbreviateSynopsis = true,
-    header = "Replace all data of a cluster with a snapshot.",
+    header = "Replace all data of a cluster, and lose all later work.",
+    footer = {
+      "  vault-snapshot restore newest --dry-run",
+      "  vault-snapshot restore 2026-11-22T14:00Z",
+      "  vault-snapshot restore backup.snap --copy --confirm test.example.com"
+    },
     description =
         "The command verifies the snapshot, asks for unseal keys if it needs any, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
 public final class RestoreCommand implements Callable<Integer> {
   private final CommandContext context;
 
-  @Parameters(paramLabel = "SNAPSHOT", description = SnapshotSelector.DESCRIPTION)
-  private String argument = "";
+  @Mixin private final SnapshotArgument chosen = new SnapshotArgument();
 
   @Option(
       names = "--new-cluster",
@@ -98,6 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
+  @Mixin private YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
   @Mixin private FormerOptions formerOptions = new FormerOptions();
 
   public RestoreCommand(CommandContext context) {
@@ -107,11 +112,12 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     formerOptions.refuseSecretFile();
+    String argument = chosen.required();
     if (copy && move) {
       throw HostConfirmation.refused("--copy and --move", "can't be used together");
     }
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
-        VaultClient vault = connect();
+        VaultClient vault = connect(argument);
         SelectedSnapshot snapshot = SnapshotSelector.select(context, argument)) {
       ClientPause.requireNone(vault.data(ClusterLogin.token(context), ""));
       VaultSession cluster = ClusterLogin.logIn(context, vault);
@@ -142,7 +148,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private VaultClient connect() throws InvalidInputException {
+  private VaultClient connect(String argument) throws InvalidInputException {
     try {
       return ClusterLogin.connect(context);
     } catch (InvalidInputException incomplete) {
@@ -204,10 +210,16 @@ public final class RestoreCommand implements Callable<Integer> {
                 target,
                 oldCluster.purpose(),
                 comparison.target().plugins());
-        return askAndRestore(
-            cluster,
-            snapshot,
-            RestorePlan.of(cluster.until(Deadlines.transfer()), comparison, oldCluster, rewritten));
+        int exitCode =
+            askAndRestore(
+                cluster,
+                snapshot,
+                RestorePlan.of(
+                    cluster.until(Deadlines.transfer()), comparison, oldCluster, rewritten));
+        if (!dryRun && unsealer.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey()) {
+          context.print(NextSteps.NEW_SPARE_KEY);
+        }
+        return exitCode;
       }
     }
   }
@@ -223,9 +235,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private OldCluster askIfUnknown(
       SelectedSnapshot snapshot, ClusterComparison comparison, OldCluster known)
       throws IOException, InterruptedException {
-    String question =
-        "The snapshot comes from %s. Does that cluster still run? (y/n): "
-            .formatted(RestoreTexts.origin(snapshot, comparison));
+    String question = RestoreTexts.question(snapshot, comparison);
     while (comparison.needsDecision(known) && context.terminal()) {
       String answer = context.ask(question, "yes or no");
       if (answer.matches("(?i)y|yes|n|no")) {
@@ -241,7 +251,7 @@ public final class RestoreCommand implements Callable<Integer> {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
     Optional<PresentData> backup = PresentData.of(context, comparison, !noBackup);
-    context.out().print(RestoreTexts.plan(snapshot, plan, backup, clusterName));
+    context.print(RestoreTexts.plan(snapshot, plan, backup, clusterName).stripTrailing());
     if (dryRun) {
       context.print(CommandContext.DRY_RUN);
       return ExitCode.SUCCESS;
@@ -266,7 +276,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       result = plan.run(restore);
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      context.note(StageTexts.effect(restore.effect()));
+      context.fail(StageTexts.effect(restore.effect()));
       throw failure;
     }
     context.print(NextSteps.after(plan, result).stripTrailing());

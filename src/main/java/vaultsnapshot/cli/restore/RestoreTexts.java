@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
@@ -40,18 +41,18 @@ public final class RestoreTexts {
     return row(
             "Snapshot",
             snapshot.location(),
-            "complete and undamaged, %,d bytes, Raft index %d"
-                .formatted(snapshot.sizeBytes(), comparison.meta().index()))
+            "complete and undamaged, %s, Raft index %d"
+                .formatted(Amounts.size(snapshot.sizeBytes()), comparison.meta().index()))
         + row(
             "Taken",
             snapshot.takenAt().map(time -> time + " (" + age(time) + " ago)").orElse("unknown"))
         + row(
             "Cluster",
-            "%s, version %s, %d node(s), Raft index %d"
+            "%s, version %s, %s, Raft index %d"
                 .formatted(
                     target.address(),
                     target.node().version(),
-                    target.addresses().size(),
+                    Amounts.count(target.addresses().size(), "node"),
                     target.node().raftAppliedIndex()))
         + row("Kind", kind(plan))
         + row("Data now", target.contents().describe())
@@ -209,6 +210,22 @@ public final class RestoreTexts {
         ? ""
         : "Engines and login methods only work if this cluster has their plugins. To check this, your token needs: "
             + PluginCatalog.POLICY;
+  }
+
+  /** Asks whether the snapshot's cluster still runs, and says what each answer does. */
+  static String question(SelectedSnapshot snapshot, ClusterComparison comparison) {
+    // A rebuilt cluster has the addresses of the old one, so they would name both.
+    String origin =
+        Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())
+            ? origin(snapshot, comparison)
+            : "another cluster that had the same node addresses as this one";
+    return """
+    The snapshot comes from %s.
+      yes  This cluster becomes a copy. It gets no leases, expiring tokens, static roles or audit devices, so that it can't disturb the original.
+      no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
+    Does that cluster still run? (y/n):\s\
+    """
+        .formatted(origin);
   }
 
   /** Returns the snapshot's cluster. A file only shows its nodes. */

@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -23,7 +21,6 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
-import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 
@@ -167,11 +164,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
   public static S3Client connect(CommandContext context, StorageSettings settings)
       throws InvalidInputException {
     Optional<AwsAccount> account = context.cluster().accountOf(settings.bucket());
-    if (account.isPresent()) {
-      return account.get().s3(settings);
-    }
-    requireRegion();
-    return S3Clients.build(settings);
+    return (account.isPresent() ? account.get() : AwsAccount.ofShell()).s3(settings);
   }
 
   /** Whether {@code text} has the form {@code s3://BUCKET/CLUSTER/SNAPSHOT}. */
@@ -236,20 +229,5 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
   @Override
   public void close() {
     s3.close();
-  }
-
-  /**
-   * Checks that an AWS Region is set. Lambda always sets one, your computer may not.
-   *
-   * @throws InvalidInputException if there is none
-   */
-  private static void requireRegion() throws InvalidInputException {
-    try {
-      DefaultAwsRegionProviderChain.builder().build().getRegion();
-    } catch (SdkClientException none) {
-      throw new InvalidInputException(
-          "Settings",
-          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the bucket's Region, such as eu-central-1");
-    }
   }
 }

@@ -44,7 +44,14 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
 
   @Override
   public void show(UnsealNotice notice) {
-    context.note(text(notice));
+    if (notice instanceof UnsealNotice.HasTwoKeys
+        || notice instanceof UnsealNotice.NotChecked
+        || notice instanceof UnsealNotice.UsesSpareKey
+        || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
+      context.warn(text(notice));
+    } else {
+      context.note(text(notice));
+    }
   }
 
   private static String text(UnsealNotice notice) {
@@ -62,7 +69,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Using a spare key for the snapshot %s. Without KMS, the sealed checksums can't be checked, so somebody could have removed entries or put older ones back. 'vault-snapshot verify' compares a snapshot with its receipt, which shows accidents but not forgery.%s"
+          "Using a spare key for the snapshot %s. It can't show whether the snapshot was forged.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
           "Opened with a spare key, and not checked for forgery." + describeStoring(source);

@@ -6,13 +6,13 @@ import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.text.Amounts;
 
 /**
  * Searches older snapshots for data that a newer one doesn't have. It reads all of them until one
  * has the data, because the data may have existed only for a short time.
  */
 public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newestFirst) {
-  private static final int MB = 1_000_000;
 
   /** Lists the snapshots before one that comes from the bucket. */
   public static OlderSnapshots before(CommandContext context, String location)
@@ -34,8 +34,8 @@ public record OlderSnapshots(CommandContext context, List<ListedSnapshot> newest
   /** Returns their number and size. */
   public String describe() {
     long bytes = newestFirst.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
-    return "%d older snapshot%s (%,d MB)"
-        .formatted(newestFirst.size(), newestFirst.size() == 1 ? "" : "s", Math.ceilDiv(bytes, MB));
+    return "%s (%s)"
+        .formatted(Amounts.count(newestFirst.size(), "older snapshot"), Amounts.size(bytes));
   }
 
   /** Reads a snapshot, and returns whether the search can end. */

@@ -66,6 +66,10 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
     return store.catalog().bucket().storedAt(version);
   }
 
+  boolean isOurs() {
+    return name().isPresent();
+  }
+
   /** Snapshots of other tools have none. */
   private Optional<SnapshotName> name() {
     return SnapshotName.parse(store.settings().cluster(), version.key());

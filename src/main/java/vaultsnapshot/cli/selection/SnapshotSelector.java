@@ -13,7 +13,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class SnapshotSelector {
   /** The help of the argument. */
   public static final String DESCRIPTION =
-      "Use 'newest', a file, a snapshot's key, or a UTC date or time. 2026-11-22 or 2026-11-22T14:00:00Z selects the last one up to then, without the backups that 'restore' takes.";
+      "Use 'newest' or 'latest', a file, a snapshot's key, or a UTC date or time. 2026-11-22 or 2026-11-22T14:00:00Z selects the last one up to then, without the backups that 'restore' takes.";
 
   public static final String NEWEST = "newest";
 
@@ -50,6 +50,8 @@ public final class SnapshotSelector {
 
   /** Returns up to when {@code argument} selects the newest data; empty if it names a snapshot. */
   public static Optional<Instant> until(String argument) {
-    return argument.equals(NEWEST) ? Optional.of(Instant.MAX) : TimeConverter.endOf(argument);
+    return argument.equals(NEWEST) || argument.equals("latest")
+        ? Optional.of(Instant.MAX)
+        : TimeConverter.endOf(argument);
   }
 }

@@ -1,12 +1,14 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
 /** A verified and unpacked copy of a snapshot in a temporary file. Closing it deletes the file. */
@@ -62,6 +64,13 @@ public final class TemporarySnapshot implements AutoCloseable {
   /** Returns the path or address of the original. */
   public String location() {
     return original.location();
+  }
+
+  /** Returns the time that {@code list} shows. The archive's own comes from the server's clock. */
+  public Instant takenAt(OpenSnapshot opened) throws IOException, InterruptedException {
+    return original instanceof SnapshotInBucket stored && stored.isOurs()
+        ? stored.takenAt().orElseThrow()
+        : opened.takenAt();
   }
 
   /** Returns whether the snapshot certainly comes from this cluster. Files don't show it. */

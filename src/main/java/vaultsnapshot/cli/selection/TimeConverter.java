@@ -3,15 +3,26 @@ package vaultsnapshot.cli.selection;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a date or time in UTC. A date means the beginning of the day. */
-public final class TimeConverter implements ITypeConverter<Instant> {
+/** Reads a date or time in UTC, or how long ago it was. A date means the beginning of the day. */
+public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
+  /** The forms, for the help of an option. */
+  public static final String FORMS =
+      "12h, 90d, 2w, or a UTC date or time such as 2026-11-22 or 2026-11-22T02:00Z.";
+
+  /** There is no m, which means minutes for Vault and months for restic. */
+  private static final Pattern AGO = Pattern.compile("(\\d{1,6})([hdw])");
+
   private static final int DATE_LENGTH = "2026-11-22".length();
 
   /** Seconds are optional. */
@@ -21,7 +32,7 @@ public final class TimeConverter implements ITypeConverter<Instant> {
   /** Returns the time, or the last second of the day for a date, or nothing for other text. */
   public static Optional<Instant> endOf(String text) {
     try {
-      Instant time = new TimeConverter().convert(text);
+      Instant time = absolute(text);
       return Optional.of(
           text.length() == DATE_LENGTH ? time.plus(Duration.ofDays(1)).minusSeconds(1) : time);
     } catch (TypeConversionException notATime) {
@@ -31,13 +42,29 @@ public final class TimeConverter implements ITypeConverter<Instant> {
 
   @Override
   public Instant convert(String text) {
+    Matcher ago = AGO.matcher(text);
+    if (!ago.matches()) {
+      return absolute(text);
+    }
+    long hours =
+        switch (ago.group(2)) {
+          case "h" -> 1;
+          case "d" -> 24;
+          default -> 7 * 24;
+        };
+    return clock
+        .instant()
+        .truncatedTo(ChronoUnit.SECONDS)
+        .minus(Duration.ofHours(hours * Long.parseLong(ago.group(1))));
+  }
+
+  private static Instant absolute(String text) {
     try {
       return text.length() == DATE_LENGTH
           ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
           : Instant.from(TIME.parse(text.replace(' ', 'T')));
     } catch (DateTimeException notATime) {
-      throw new TypeConversionException(
-          "got '" + text + "'. Use a UTC date or time: 2026-11-22 or 2026-11-22T02:00:00Z");
+      throw new TypeConversionException("Use " + FORMS);
     }
   }
 }

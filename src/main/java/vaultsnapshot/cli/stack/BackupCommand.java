@@ -19,6 +19,10 @@ import vaultsnapshot.stack.StackBackup;
     name = "backup",
     mixinStandardHelpOptions = true,
     header = "Let the deployed function take a backup now.",
+    footer = {
+      "  vault-snapshot backup",
+      "  vault-snapshot backup --cluster production --label before-upgrade"
+    },
     description =
         "The command waits for the result. On a new stack, it then runs the first audit, so that the alarms end.")
 public final class BackupCommand implements Callable<Integer> {
@@ -41,7 +45,7 @@ public final class BackupCommand implements Callable<Integer> {
             .formatted(stack.cluster(), stack.name(), stack.account().region()));
     StackBackup backup = new StackBackup(stack);
     Receipt receipt = backup.take(label);
-    context.print(options.describe(receipt));
+    options.print(context, receipt);
     if (backup.needsFirstAudit(receipt, context.clock().instant())) {
       audit(backup);
     }

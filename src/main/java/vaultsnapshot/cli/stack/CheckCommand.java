@@ -2,14 +2,17 @@ package vaultsnapshot.cli.stack;
 
 import static vaultsnapshot.core.text.Printable.shellWord;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.AwsAccount;
@@ -25,11 +28,15 @@ import vaultsnapshot.stack.status.Problem;
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,
-    header = "Check the deployed function, its settings and the alarm mail.",
+    header = "Test whether a deployed stack can back up and send alarms.",
+    footer = {"  vault-snapshot check", "  vault-snapshot check --cluster staging --json"},
     description =
         "The exit code is 1 after a failed check or a warning, and if backups are off, overdue or failing. A note doesn't change it.")
 public final class CheckCommand implements Callable<Integer> {
   private final CommandContext context;
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
 
   @Mixin private final StackOptions stackOptions = new StackOptions();
 
@@ -45,26 +52,49 @@ public final class CheckCommand implements Callable<Integer> {
         "Checking the stack %s in %s. This can take two minutes."
             .formatted(stack.name(), stack.account().region()));
     Report report = new StackCheck(stack, choice.config()).run();
-    context.print(describe(report) + "\n");
-
     ClusterStatus status = StatusCommand.read(context, stack);
-    context.print(StatusTexts.table(List.of(status), context.clock().instant()) + "\n");
+    boolean passed = report.allIsWell() && !status.hasFailed();
+    if (json) {
+      context.printData(toJson(report, status, passed));
+    } else {
+      print(report, status, passed);
+      context.print(variables(stack));
+    }
+    return passed ? ExitCode.SUCCESS : ExitCode.DAMAGED;
+  }
+
+  private static String toJson(Report report, ClusterStatus status, boolean passed) {
+    List<JsonObject> checks =
+        report.findings().stream()
+            .map(one ->
+                Json.of(
+                    "check",
+                    one.check(),
+                    "result",
+                    RecordJson.label(one.result()),
+                    "finding",
+                    one.text()))
+            .toList();
+    return RecordJson.print(
+            Json.of("passed", passed, "checks", checks, "status", StatusTexts.json(status)))
+        .strip();
+  }
+
+  private void print(Report report, ClusterStatus status, boolean passed) {
+    context.print(describe(report) + "\n");
+    context.printData(StatusTexts.table(List.of(status), context.clock().instant()) + "\n");
     for (Problem problem : status.problems()) {
       String result = problem.severity() == Problem.Severity.FAILED ? "failed" : "note";
       context.print(result + ": " + Printable.line(problem.message()));
     }
-
-    boolean passed = report.allIsWell() && !status.hasFailed();
     boolean hasNotes =
         !status.isHealthy()
             || report.findings().stream().anyMatch(one -> one.result() == Result.NOTE);
     if (!passed) {
-      context.print("Fix the problems above, and run this command again.");
+      context.printFailure("Fix the problems above, and run this command again.");
     } else {
       context.print(hasNotes ? "No check failed, but read the notes above." : "All is well.");
     }
-    context.print(variables(stack));
-    return passed ? ExitCode.SUCCESS : ExitCode.DAMAGED;
   }
 
   private static String describe(Report report) {

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.stack;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.SamConfig;
 
@@ -33,6 +34,7 @@ final class SamOptions {
             : " --config-file " + Printable.shellWord(config.file().toAbsolutePath().toString()))
         + (config.environment().equals(SamConfig.DEFAULT)
             ? ""
-            : " --config-env " + Printable.shellWord(config.environment()));
+            : " --config-env " + Printable.shellWord(config.environment()))
+        + AwsLogin.typedOptions();
   }
 }

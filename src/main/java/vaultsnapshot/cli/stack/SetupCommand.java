@@ -12,9 +12,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.cli.terminal.TypedSecrets;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.config.VaultVariables;
@@ -32,9 +34,11 @@ import vaultsnapshot.stack.SetupRequest;
 @Command(
     name = "setup",
     mixinStandardHelpOptions = true,
-    abbreviateSynopsis = true,
-    sortOptions = false,
     header = "Create the function's login, and fill in samconfig.toml.",
+    footer = {
+      "  vault-snapshot setup --cluster-name production --email ops@example.com",
+      "  vault-snapshot setup --cluster-name staging --config-env staging --dry-run"
+    },
     description =
         "Asks before it writes, and replaces no policy, role or secret. You need VAULT_ADDR, an administrator's token and AWS credentials. See docs/install.md.")
 public final class SetupCommand implements Callable<Integer> {
@@ -71,6 +75,7 @@ public final class SetupCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
   private boolean dryRun;
 
+  @Mixin private final YesOption yes = new YesOption();
   @Mixin private final SamOptions sam = new SamOptions();
 
   public SetupCommand(CommandContext context) {
@@ -97,7 +102,7 @@ public final class SetupCommand implements Callable<Integer> {
       } else if (dryRun) {
         context.print(CommandContext.DRY_RUN);
         return ExitCode.SUCCESS;
-      } else if (context.confirms("Set this up?")) {
+      } else if (yes.confirms(context, "Set this up?")) {
         String arn = setup.write(plan);
         context.print(
             (plan.missing().contains(Part.SECRET)
@@ -128,10 +133,10 @@ public final class SetupCommand implements Callable<Integer> {
 
   private SetupRequest request() throws InvalidInputException {
     Problems problems = new Problems();
-    if (!StorageSettings.isValidClusterName(cluster)) {
+    if (!StorageSettings.isValidClusterName(cluster) || TypedSecrets.hasSecret(cluster)) {
       problems.add(
           "--cluster-name",
-          "needs up to 63 letters, digits, dots, dashes and underscores, and a letter or digit first");
+          "needs up to 63 letters, digits, dots, dashes and underscores, and a letter or digit first. It must not be a token");
     }
     if (!role.matches("(?!root$|default$)[a-z0-9]([a-z0-9_-]{0,62}[a-z0-9])?")) {
       problems.add(
@@ -190,7 +195,8 @@ public final class SetupCommand implements Callable<Integer> {
             cluster,
             SetupPlan.join(vault.addresses()),
             plan.stack(),
-            plan.account().region(),
+            plan.account().region()
+                + plan.account().profile().map(" with the AWS profile "::concat).orElse(""),
             plan.config().environment(),
             sam.file,
             table.text().indent(2),

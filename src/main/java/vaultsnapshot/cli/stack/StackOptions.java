@@ -34,7 +34,7 @@ final class StackOptions {
 
   StackFinder finder(CommandContext context) throws IOException {
     if (sam.hasDefaultFile()) {
-      return context.cluster().finder();
+      return context.cluster().finder(context);
     }
     // A mistyped name must not lead to the stacks of the Region.
     SamConfig.read(sam.file);
@@ -56,7 +56,7 @@ final class StackOptions {
       if (sam.environment.isPresent()) {
         throw new InvalidInputException("--stack-name", "can't be used with --config-env.");
       }
-      AwsAccount account = AwsAccount.ofShell(Optional.empty());
+      AwsAccount account = AwsAccount.ofShell();
       return new Choice(BackupStack.require(account, stackName.get()), Optional.empty());
     }
     SamConfig config = SamConfig.read(sam.file).in(sam.environment.orElse(SamConfig.DEFAULT));

@@ -1,15 +1,16 @@
 package vaultsnapshot.cli.stack;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.config.StorageSettings;
@@ -27,7 +28,11 @@ import vaultsnapshot.stack.status.StatusReader;
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    header = "Show whether the backups of all clusters are healthy.",
+    header = "Show whether the recent backups of all clusters are healthy.",
+    footer = {
+      "  vault-snapshot status",
+      "  vault-snapshot status --since 90d --cluster production"
+    },
     description =
         "The command only reads, and needs neither Vault nor keys. The exit code is 1 if a cluster isn't healthy, or if something about it is unknown. With --since, it is 1 if backups have a gap.")
 public final class StatusCommand implements Callable<Integer> {
@@ -35,9 +40,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Option(
       names = "--since",
-      paramLabel = "DAYS",
-      description = "Show the history of the last days, such as 90d, or since a UTC date.")
-  private Optional<String> since = Optional.empty();
+      paramLabel = "TIME",
+      description = "Show the history of each day since then: " + TimeConverter.FORMS)
+  private Optional<Instant> since = Optional.empty();
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
@@ -66,11 +71,11 @@ public final class StatusCommand implements Callable<Integer> {
     clusters.addAll(search.missing());
     boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(ClusterStatus::isHealthy);
     if (json) {
-      context.print(StatusTexts.json(clusters, healthy));
+      context.printData(StatusTexts.json(clusters, healthy));
     } else if (!clusters.isEmpty()) {
-      context.print(StatusTexts.table(clusters, context.clock().instant()));
+      context.printData(StatusTexts.table(clusters, context.clock().instant()));
       if (!healthy) {
-        context.print("\n" + StatusTexts.problems(clusters));
+        context.printFailure("\n" + StatusTexts.problems(clusters));
       }
     }
     return healthy;
@@ -94,20 +99,21 @@ public final class StatusCommand implements Callable<Integer> {
             && !histories.isEmpty()
             && histories.stream().allMatch(History::hasNoGaps);
     if (json) {
-      context.print(HistoryTexts.json(histories, unknown, healthy));
+      context.printData(HistoryTexts.json(histories, unknown, healthy));
       return healthy;
     }
     if (!histories.isEmpty()) {
       context.print(HistoryTexts.calendars(histories));
     }
     if (!unknown.isEmpty()) {
-      context.print("The history of these clusters is unknown:\n" + StatusTexts.problems(unknown));
+      context.printFailure(
+          "The history of these clusters is unknown:\n" + StatusTexts.problems(unknown));
     }
     return healthy;
   }
 
   private StackSearch search() throws IOException {
-    StackFinder finder = context.cluster().finder();
+    StackFinder finder = context.cluster().finder(context);
     if (context.cluster().option().isPresent()) {
       BackupStack stack = finder.find(context.cluster().option());
       return new StackSearch(List.of(stack), List.of(), List.of(stack.account().region()));
@@ -121,18 +127,9 @@ public final class StatusCommand implements Callable<Integer> {
     return search;
   }
 
-  private LocalDate firstDay(String text) throws InvalidInputException {
+  private LocalDate firstDay(Instant start) throws InvalidInputException {
     LocalDate today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC);
-    LocalDate first;
-    try {
-      first =
-          text.matches("\\d{1,6}d")
-              ? today.minusDays(Integer.parseInt(text.replace("d", "")))
-              : LocalDate.parse(text);
-    } catch (DateTimeParseException unknownForm) {
-      throw new InvalidInputException(
-          "--since", "needs days such as 90d, or a date such as 2026-11-22");
-    }
+    LocalDate first = LocalDate.ofInstant(start, ZoneOffset.UTC);
     // CloudWatch has already deleted a part of the day before.
     int maxDays = ClusterMetrics.KEPT_DAYS - 1;
     if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {

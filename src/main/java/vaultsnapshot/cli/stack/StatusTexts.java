@@ -71,23 +71,23 @@ final class StatusTexts {
   }
 
   static String json(List<ClusterStatus> clusters, boolean healthy) {
-    List<JsonObject> all = new ArrayList<>();
-    for (ClusterStatus status : clusters) {
-      all.add(
-          Json.of(
-              "cluster", status.cluster(),
-              "stack", status.stack(),
-              "region", status.region(),
-              "healthy", status.isHealthy(),
-              "lastBackup", json(status.lastBackup()),
-              "schedule", json(status.schedule()),
-              "lastAudit", json(status.lastAudit()),
-              "copy", json(status.copy()),
-              "restoreTest", json(status.restoreTest()),
-              "alarms", json(status.alarms()),
-              "problems", status.problems().stream().map(RecordJson::tree).toList()));
-    }
+    List<JsonObject> all = clusters.stream().map(StatusTexts::json).toList();
     return RecordJson.print(Json.of("healthy", healthy, "clusters", all)).strip();
+  }
+
+  static JsonObject json(ClusterStatus status) {
+    return Json.of(
+        "cluster", status.cluster(),
+        "stack", status.stack(),
+        "region", status.region(),
+        "healthy", status.isHealthy(),
+        "lastBackup", json(status.lastBackup()),
+        "schedule", json(status.schedule()),
+        "lastAudit", json(status.lastAudit()),
+        "copy", json(status.copy()),
+        "restoreTest", json(status.restoreTest()),
+        "alarms", json(status.alarms()),
+        "problems", status.problems().stream().map(RecordJson::tree).toList());
   }
 
   private static JsonObject json(Health health) {

@@ -13,6 +13,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.SamConfig;
 import vaultsnapshot.stack.StackFinder;
 
 /**
@@ -42,7 +43,13 @@ public final class ClusterChoice {
     return option;
   }
 
-  public StackFinder finder() throws IOException {
+  public StackFinder finder(CommandContext context) throws IOException {
+    samConfig
+        .flatMap(SamConfig::findYaml)
+        .ifPresent(yaml ->
+            context.warn(
+                "Warning: %s isn't read, because this command knows only samconfig.toml. To use its account, add --profile and --region."
+                    .formatted(yaml)));
     return samConfig.isPresent() ? StackFinder.of(samConfig.get()) : new StackFinder(List.of());
   }
 
@@ -61,7 +68,9 @@ public final class ClusterChoice {
     }
     try {
       stack =
-          option.isPresent() ? Optional.of(finder().find(option)) : finder().inSamConfig(variable);
+          option.isPresent()
+              ? Optional.of(finder(context).find(option))
+              : finder(context).inSamConfig(variable);
     } catch (InvalidInputException wrong) {
       throw wrong;
     } catch (ExplainedException failure) {

@@ -7,10 +7,13 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
  * The environment variables, streams and clock of a command.
@@ -24,7 +27,9 @@ public record CommandContext(
     PrintStream err,
     boolean terminal,
     InstantSource clock,
-    ClusterChoice cluster) {
+    ClusterChoice cluster,
+    Layout.Streams layouts,
+    LoginToken loginToken) {
   public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
 
   /** Creates a context that ignores a samconfig.toml in the current folder. */
@@ -38,14 +43,55 @@ public record CommandContext(
     this(variables, in, out, err, terminal, clock, new ClusterChoice(Optional.empty()));
   }
 
+  /** Creates a context that prints plain text. */
+  public CommandContext(
+      Map<String, String> variables,
+      InputStream in,
+      PrintStream out,
+      PrintStream err,
+      boolean terminal,
+      InstantSource clock,
+      ClusterChoice cluster) {
+    this(
+        variables,
+        in,
+        out,
+        err,
+        terminal,
+        clock,
+        cluster,
+        Layout.Streams.PLAIN,
+        new LoginToken(variables));
+  }
+
   /** Prints a line of the command's result. */
   public void print(String line) {
-    out.println(line);
+    layouts.out().println(out, line, Layout.Colour.NONE);
+  }
+
+  /** Prints a line of the command's result that reports a failure. */
+  public void printFailure(String line) {
+    layouts.out().println(out, line, Layout.Colour.RED);
+  }
+
+  /** Prints JSON, secrets or lines that people save, without wrapping them on a terminal. */
+  public void printData(String text) {
+    out.println(text);
   }
 
   /** Prints a line about progress or a problem, to standard error. */
   public void note(String line) {
-    err.println(line);
+    layouts.err().println(err, line, Layout.Colour.NONE);
+  }
+
+  /** Prints a warning to standard error. */
+  public void warn(String line) {
+    layouts.err().println(err, line, Layout.Colour.YELLOW);
+  }
+
+  /** Prints what has failed to standard error. */
+  public void fail(String line) {
+    layouts.err().println(err, line, Layout.Colour.RED);
   }
 
   /**
@@ -55,7 +101,7 @@ public record CommandContext(
    */
   public String ask(String question, String expected) throws IOException, InterruptedException {
     StandardInput.discardUnread();
-    out.print(question);
+    out.print(layouts.out().wrap(question));
     out.flush();
     return new String(StandardInput.readText(in, expected), UTF_8).replaceAll("\\s", "");
   }
@@ -67,7 +113,32 @@ public record CommandContext(
 
   /** Returns the same context with another standard input. */
   public CommandContext with(InputStream input) {
-    return new CommandContext(variables, input, out, err, terminal, clock, cluster);
+    return new CommandContext(
+        variables, input, out, err, terminal, clock, cluster, layouts, loginToken);
+  }
+
+  /** Returns the same context with other layouts. */
+  public CommandContext with(Layout.Streams other) {
+    return new CommandContext(variables, in, out, err, terminal, clock, cluster, other, loginToken);
+  }
+
+  /** Returns the same context, whose messages on standard error don't repeat these secrets. */
+  public CommandContext hiding(TypedSecrets secrets) {
+    return new CommandContext(
+        variables,
+        in,
+        out,
+        new SafeOutput(err, secrets),
+        terminal,
+        clock,
+        cluster,
+        layouts,
+        loginToken);
+  }
+
+  /** Returns the options, each after a blank, with which another command finds the same bucket. */
+  public String sharedOptions() {
+    return cluster.option().map(" --cluster "::concat).orElse("") + AwsLogin.typedOptions();
   }
 
   /** Returns the namespace for secrets. It is empty for the root namespace. */
@@ -78,6 +149,17 @@ public record CommandContext(
   /** Returns the environment variables and what {@code --cluster} sets, with no problems yet. */
   public Environment environment() {
     return VaultVariables.withBaoVariables(cluster.forWriting(variables));
+  }
+
+  /** Like {@link #environment}, but without VAULT_TOKEN, it has the token of the last login. */
+  public Environment environmentWithToken() throws InvalidInputException {
+    Environment environment = environment();
+    if (environment.text("VAULT_TOKEN").isPresent()) {
+      return environment;
+    }
+    Map<String, String> all = new HashMap<>(environment.variables());
+    all.put("VAULT_TOKEN", loginToken.find());
+    return new Environment(all, environment.problems());
   }
 
   /** Returns the folder for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */

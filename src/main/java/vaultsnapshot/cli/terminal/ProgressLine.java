@@ -9,10 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Locale;
 import java.util.Optional;
 import vaultsnapshot.core.backup.ProgressListener;
 import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.text.Amounts;
 
 /**
  * Prints the progress of long steps to standard error. On a terminal it updates one line every
@@ -22,7 +22,6 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FILE_INTERVAL = Duration.ofSeconds(30);
   private static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
-  private static final double MB = 1_000_000;
 
   private final PrintStream err;
   private final boolean terminal;
@@ -55,7 +54,11 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   /** Shows how many entries are done. */
   public synchronized void count(String stage, int done, Optional<Integer> total) {
     if (isDue(clock.instant())) {
-      print("%s: %d%s entries".formatted(stage, done, total.map(all -> " of " + all).orElse("")));
+      print(
+          stage
+              + ": "
+              + (total.isPresent() ? done + " of " : "")
+              + Amounts.count(total.orElse(done), "entry"));
     }
   }
 
@@ -118,15 +121,15 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
 
   private static String describe(long bytes, Optional<Long> sizeBytes, Duration elapsed) {
     double rate = bytes / Math.max(elapsed.toMillis() / 1000.0, 0.001);
-    String speed = String.format(Locale.ROOT, "%.1f MB/s", rate / MB);
+    String speed = Amounts.size(Math.round(rate)) + "/s";
     if (sizeBytes.isEmpty()) {
-      return Math.round(bytes / MB) + " MB, " + speed;
+      return Amounts.size(bytes) + ", " + speed;
     }
     long size = sizeBytes.get();
     long percent = size == 0 ? 100 : bytes * 100 / size;
     String left = format(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)));
-    return "%s of %s MB (%s %%), %s, %s left"
-        .formatted(Math.round(bytes / MB), Math.round(size / MB), percent, speed, left);
+    return "%s of %s (%s %%), %s, %s left"
+        .formatted(Amounts.size(bytes), Amounts.size(size), percent, speed, left);
   }
 
   private static String format(long seconds) {

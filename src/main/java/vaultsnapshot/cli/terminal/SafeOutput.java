@@ -12,8 +12,15 @@ import vaultsnapshot.core.text.Printable;
  * {@link #writeBytes} writes them.
  */
 public final class SafeOutput extends PrintStream {
+  private final TypedSecrets secrets;
+
   public SafeOutput(OutputStream out) {
+    this(out, TypedSecrets.NONE);
+  }
+
+  SafeOutput(OutputStream out, TypedSecrets secrets) {
     super(out, true, StandardCharsets.UTF_8);
+    this.secrets = secrets;
   }
 
   /**
@@ -28,6 +35,6 @@ public final class SafeOutput extends PrintStream {
 
   @Override
   public void print(@Nullable String text) {
-    super.print(Printable.lines(String.valueOf(text)));
+    super.print(Printable.lines(secrets.hideIn(String.valueOf(text))));
   }
 }

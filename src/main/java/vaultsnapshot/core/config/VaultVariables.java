@@ -40,22 +40,7 @@ public final class VaultVariables {
         replaced.put(vault, bao);
       }
     });
-    if (all.getOrDefault("VAULT_TOKEN", "").isBlank()) {
-      readLoginToken(variables).ifPresent(token -> all.put("VAULT_TOKEN", token));
-    }
     return new Environment(all, new Problems(replaced));
-  }
-
-  /** Returns the token that {@code vault login} and {@code bao login} store. */
-  private static Optional<String> readLoginToken(Map<String, String> variables) {
-    String home = variables.getOrDefault("HOME", "");
-    try {
-      return home.isEmpty()
-          ? Optional.empty()
-          : Optional.of(Files.readString(Path.of(home, ".vault-token")).strip());
-    } catch (IOException | InvalidPathException noLogin) {
-      return Optional.empty();
-    }
   }
 
   /** Returns a message if it is unclear which cluster a command should change. */

@@ -11,6 +11,9 @@ public final class AwsSettingsError {
 
   /** Returns what to change if the settings caused {@code failure}, and not the network. */
   public static Optional<String> explain(SdkException failure) {
+    if (failure.getCause() instanceof InvalidInputException explained) {
+      return Optional.of(explained.problems().getFirst());
+    }
     return MissingAwsCredentials.explainMissing(failure)
         .or(() ->
             Optional.of(failure)

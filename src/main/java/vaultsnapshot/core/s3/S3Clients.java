@@ -7,7 +7,6 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 
 /** Builds S3 clients. The SDK finds region, credentials and endpoint itself. */
@@ -21,11 +20,6 @@ public final class S3Clients {
   private static final int MAX_CONNECTIONS = 8;
 
   private S3Clients() {}
-
-  /** Returns a client that the caller must close. */
-  public static S3Client build(StorageSettings settings) {
-    return builder(settings, AwsHttpClients.builder()).build();
-  }
 
   /**
    * Returns a builder that sends checksums only as headers. S3 with Object Lock needs a header, and

@@ -21,6 +21,7 @@ import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
@@ -51,8 +52,6 @@ public final class TemporaryServer implements AutoCloseable {
   private static final double DISK_SPACE_FACTOR = 3.5;
 
   private static final int MAX_ENTRY_BYTES = 256 << 20;
-
-  private static final double MB = 1_000_000;
 
   private final Path folder;
 
@@ -196,8 +195,8 @@ public final class TemporaryServer implements AutoCloseable {
     long usable = folder.toFile().getUsableSpace();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small: the temporary server needs %,.0f MB there, but only %,.0f MB are free. Set TMPDIR to another folder."
-              .formatted(folder, needed / MB, usable / MB));
+          "%s is too small: the temporary server needs %s there, but only %s are free. Set TMPDIR to another folder."
+              .formatted(folder, Amounts.size((long) needed), Amounts.size(usable)));
     }
   }
 

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -131,8 +130,10 @@ public record OpenSnapshot(
   }
 
   /** Decrypts every entry and returns the number of entries for each result. */
-  public Map<String, Long> decryptAll() throws IOException {
-    Map<String, Long> counts = new TreeMap<>();
+  public EntryCounts decryptAll() throws IOException {
+    long decrypted = 0;
+    long unencrypted = 0;
+    long locked = 0;
     Set<String> readable = new HashSet<>(Namespace.folders(this).values());
     readable.removeIf(folder -> Namespace.hasOwnKeys(this, folder));
     try (EntryReader reader = new EntryReader(archive.open())) {
@@ -146,16 +147,24 @@ public record OpenSnapshot(
         if (encrypted && !unreadable && !key.equals(Keyring.ENTRY)) {
           keyring.decrypt(key, reader.value());
         }
-        counts.merge(
-            unreadable
-                ? "not decrypted, in namespaces with their own keys"
-                : encrypted ? "decrypted" : "stored unencrypted by the cluster",
-            1L,
-            Long::sum);
+        if (unreadable) {
+          locked++;
+        } else if (encrypted) {
+          decrypted++;
+        } else {
+          unencrypted++;
+        }
       }
     }
-    return counts;
+    return new EntryCounts(decrypted, unencrypted, locked);
   }
+
+  /**
+   * What {@link #decryptAll} has read.
+   *
+   * @param locked the entries in namespaces with their own unseal keys
+   */
+  public record EntryCounts(long decrypted, long unencrypted, long locked) {}
 
   /** Returns the keys of those {@link #entries} that begin with {@code prefix}. */
   public Set<String> keys(String prefix) {

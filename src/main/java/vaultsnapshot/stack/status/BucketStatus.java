@@ -13,6 +13,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.telemetry.Metrics;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
@@ -111,7 +112,7 @@ final class BucketStatus {
 
   private Health describeAudit(Instant time, long count, List<String> messages) {
     List<Problem> problems = new ArrayList<>();
-    String state = count == 0 ? "passed" : count + (count == 1 ? " problem" : " problems");
+    String state = count == 0 ? "passed" : Amounts.count(count, "problem");
     if (time.plus(MAX_AUDIT_AGE).isBefore(now)) {
       state = "overdue";
       problems.add(

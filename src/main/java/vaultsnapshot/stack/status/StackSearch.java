@@ -31,12 +31,16 @@ public record StackSearch(
       throws ExplainedException {
     Map<AwsAccount, List<SamConfig>> accounts = new LinkedHashMap<>();
     for (SamConfig config : finder.clusters()) {
-      accounts.computeIfAbsent(AwsAccount.of(config), _ -> new ArrayList<>()).add(config);
+      AwsAccount account = AwsAccount.of(config);
+      // With --region, the stack of another Region isn't missing.
+      if (config.setting("region").orElse(account.region()).equals(account.region())) {
+        accounts.computeIfAbsent(account, _ -> new ArrayList<>()).add(config);
+      }
     }
     List<String> configured = accounts.keySet().stream().map(AwsAccount::region).toList();
     if (accounts.isEmpty()
         || (shellRegion.isPresent() && !configured.contains(shellRegion.get()))) {
-      accounts.putIfAbsent(AwsAccount.ofShell(Optional.empty()), List.of());
+      accounts.putIfAbsent(AwsAccount.ofShell(), List.of());
     }
     // Two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();

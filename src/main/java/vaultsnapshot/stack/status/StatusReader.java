@@ -28,12 +28,16 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
   private static final Duration S3_LIMIT = Duration.ofMinutes(3);
 
   public ClusterStatus read() throws InterruptedException {
-    String region = stack.account().region();
     try {
-      stack.requireFunction();
+      return readColumns();
     } catch (ExplainedException incomplete) {
-      return ClusterStatus.unknown(stack.cluster(), stack.name(), region, incomplete);
+      return ClusterStatus.unknown(
+          stack.cluster(), stack.name(), stack.account().region(), incomplete);
     }
+  }
+
+  private ClusterStatus readColumns() throws ExplainedException, InterruptedException {
+    stack.requireFunction();
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
     try (S3Client s3 = stack.account().s3(storage)) {
       Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT));
@@ -42,7 +46,7 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
       return new ClusterStatus(
           stack.cluster(),
           stack.name(),
-          region,
+          stack.account().region(),
           lastBackup,
           Health.read(this::schedule),
           Health.read(stored::lastAudit),

@@ -58,6 +58,34 @@ final class KvCommandTest {
   }
 
   @Test
+  void jsonHasOneSpelling() {
+    cli.run(KEYS, "kv", "get", "secret/app/db", "--snapshot", FILE, "--format", "json");
+    String formatted = cli.out();
+    cli.run(KEYS, "kv", "get", "secret/app/db", "--snapshot", FILE, "--json");
+    assertThat(cli.out()).contains("third").isEqualTo(formatted);
+
+    cli.run(KEYS, "kv", "list", "--snapshot", FILE, "--json");
+    assertThat(Json.objects(Json.object(cli.out()).orElseThrow(), "secrets"))
+        .hasSizeGreaterThan(1)
+        .anyMatch(secret ->
+            secret
+                .toString()
+                .startsWith("{\"path\":\"secret/app/db\",\"version\":3,\"createdAt\":\"20"));
+
+    cli.run(KEYS, "verify", FILE, "--decrypt", "--json");
+    assertThat(Json.object(cli.out()).orElseThrow().toString())
+        .contains("\"passed\":true", "\"decrypted\":97", "\"checkedForForgery\":true");
+  }
+
+  @Test
+  void verificationEndsWithItsVerdict() {
+    cli.run(List.of(), "verify", FILE);
+    assertThat(cli.err()).isEqualTo("Passed: 1 snapshot, complete and undamaged.\n");
+    cli.run(List.of(), "verify", "pom.xml");
+    assertThat(cli.err()).startsWith("Failed: 1 of 1 snapshot.");
+  }
+
+  @Test
   void listIsSorted() {
     assertThat(cli.run(KEYS, "kv", "list", "secret/app/", "--snapshot", FILE)).isZero();
     assertThat(cli.out().lines().map(line -> line.replaceFirst(".* ", "")))
@@ -158,7 +186,8 @@ final class KvCommandTest {
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--all", "--snapshot", FILE)).isNotZero();
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--snapshot", FILE)).isZero();
     assertThat(cli.out())
-        .isEqualTo("97 entries decrypted\n4 entries stored unencrypted by the cluster\n");
+        .isEqualTo(
+            "97 entries decrypted\n4 entries stored unencrypted by the cluster\nPassed: The keys decrypt the whole snapshot.\n");
   }
 
   @Test

@@ -174,7 +174,7 @@ final class OpenIT {
         .contains(
             "Could contact other systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
             "also with those that were deleted since")
-        .contains("production, 2026-12-17 06:00 UTC, is open.");
+        .contains("production, 2026-12-17T06:00:00Z, is open.");
     assertThat(admin.list("sys/leases/lookup/")).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);
   }

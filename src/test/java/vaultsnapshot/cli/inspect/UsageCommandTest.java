@@ -3,6 +3,7 @@ package vaultsnapshot.cli.inspect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 
 final class UsageCommandTest {
@@ -24,9 +26,16 @@ final class UsageCommandTest {
     cli.run(keys, "usage", OpenableSnapshots.file("namespaces.snap").toString());
     assertThat(cli.out().lines())
         .as(cli.err())
-        .contains("0.0       11  pki/ (pki)", "0.0        2  plain/child/kv/in/")
-        .contains("0.0        1  auth/userpass/login/u/")
+        .contains(" 6.9 kB       11  pki/ (pki)", "1.3 kB        1  auth/userpass/login/u/")
+        .anyMatch(line -> line.endsWith(" 2  plain/child/kv/in/"))
         .anyMatch(line -> line.endsWith("own/settings of the cluster"));
+
+    cli.run(keys, "usage", OpenableSnapshots.file("namespaces.snap").toString(), "--json");
+    JsonObject json = Json.object(cli.out()).orElseThrow();
+    assertThat(Json.objects(json, "parts")).hasSizeGreaterThan(10);
+    assertThat(json.get("leases").toString())
+        .matches(
+            "\\[\\{\"name\":\"auth/userpass/login/u/\",\"entries\":1,\"sizeBytes\":1[23]\\d\\d}]");
   }
 
   @ParameterizedTest

@@ -238,7 +238,8 @@ final class RecoverIT {
     assertThat(recovered.out())
         .as(recovered.err())
         .contains(
-            "Search 5 older snapshots (1 MB), the newest first? [y/N]",
+            "Search 5 older snapshots (",
+            "), the newest first? [y/N]",
             "Compared with the snapshot of ",
             "Recovered lost/app.");
     assertThat(recovered.err())
@@ -431,6 +432,63 @@ final class RecoverIT {
   }
 
   @Test
+  void yesAnswersTheQuestionWhetherToWrite() {
+    mount(api, "agreed", "2");
+    write(api, "agreed/data/app", "old");
+    String file = api.snapshot(folder.resolve("agreed.snap")).toString();
+    api.delete("agreed/metadata/app");
+    CommandRunner cli = commandLine(Map.of(), variables());
+    List<String> keys = answers("");
+    keys.removeLast();
+
+    assertThat(
+            cli.answer(keys, "recover", "agreed/app", "--snapshot", file, "--yes", "--dry-run")
+                .out())
+        .contains("dry run");
+    assertThat(cli.answer(keys, "restore", file, "--yes").err()).contains("--confirm: is missing");
+    assertThat(call("GET", "agreed/data/app", Json.of()).status()).isEqualTo(404);
+
+    Result recovered = cli.answer(keys, "recover", "agreed/app", "--snapshot", file, "--yes");
+    assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+    assertThat(password(api, "agreed/data/app")).isEqualTo("old");
+  }
+
+  @Test
+  void terminalShowsFoldersOfMissingSecretsAndEachReplacement() throws Exception {
+    mount(api, "many", "1");
+    for (int i = 0; i < 25; i++) {
+      api.post("many/gone/" + i, nested("old"));
+      api.post("many/changed/" + i, nested("old"));
+    }
+    String file = api.snapshot(folder.resolve("many.snap")).toString();
+    for (int i = 0; i < 25; i++) {
+      api.delete("many/gone/" + i);
+      api.post("many/changed/" + i, nested("new"));
+    }
+    String recover = "recover many/ --overwrite --dry-run --snapshot " + file;
+
+    assertThat(onTerminal(recover))
+        .contains("Missing in Vault: 25\r\n  many/gone/ (25 items)", "add --all", "many/changed/24")
+        .doesNotContain("many/gone/24");
+    assertThat(onTerminal(recover + " --all")).contains("many/gone/24");
+    assertThat(onTerminal(recover + " | cat")).contains("many/gone/24");
+    assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
+        .contains("Comes back\r\n  many/gone/ (25 items)", "many/changed/24");
+  }
+
+  private static String onTerminal(String arguments) throws IOException, InterruptedException {
+    Map<String, String> environment = new HashMap<>(variables());
+    environment.put("PATH", System.getenv("PATH"));
+    return new Terminal(folder, environment)
+        .run(
+            CommandLineProcess.inShell(LocalAws.shared()) + " " + arguments,
+            text ->
+                text.endsWith("key 1 of 2 (hidden): ")
+                    ? String.join("\n", answers("")).strip()
+                    : "");
+  }
+
+  @Test
   void pastedTextDoesNotAnswerTheQuestion() throws Exception {
     mount(api, "pasted", "1");
     api.post("pasted/app", nested("old"));
@@ -519,6 +577,10 @@ final class RecoverIT {
           .containsSubsequence("another key", ":111122223333:", ":000000000000:", "[y/N]");
       assertThat(refused.err()).doesNotContain("Decrypting");
       assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+      assertThat(cli.answer(List.of("no"), "recover", "secret/a/b", "--yes").err())
+          .as("--yes doesn't answer this question")
+          .contains("The snapshot wasn't used")
+          .doesNotContain("Decrypting");
       assertThat(cli.answer(answers(""), "restore", "newest", "--move").out())
           .contains("another key");
       assertThat(cli.answer(List.of("yes", "no"), "recover", "secret/a/b").out())

@@ -257,7 +257,7 @@ final class RecoverWholeIT {
     }
     assertThat(colleague.run(List.of("no"), "end-pause")).isEqualTo(ExitCode.FAILED);
     assertThat(api.statusOf("sys/mounts")).hasValue(429);
-    assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+    assertThat(colleague.run(List.of(), "end-pause", "--yes")).as(colleague::err).isZero();
     assertThat(colleague.out()).contains("whether the data is back");
     assertThat(colleague.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
     assertOwnLimits();
@@ -375,6 +375,9 @@ final class RecoverWholeIT {
 
     assertThat(cli.out()).contains("work again", "The cluster pauses").doesNotContain("Pausing");
     assertThat(cli.err()).contains("--confirm");
+    assertThat(
+            cli.run(keys(), "recover", "auth/userpass", "--snapshot", snapshot.toString(), "--yes"))
+        .isEqualTo(ExitCode.USAGE);
   }
 
   @ParameterizedTest
@@ -421,6 +424,34 @@ final class RecoverWholeIT {
     assertThat(cli.out()).contains("The same: 2", "Nothing was changed.");
     assertThat(recover("--whole")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
+  }
+
+  /** The older snapshot is asked only for the secret, although --whole needs an engine's path. */
+  @Test
+  void wholeEngineAndASecretOfAnOlderSnapshotComeBack() {
+    api.post("busy/earlier", Json.of("value", "old"));
+    Map<String, String> bucket = RecoverIT.newBucket("prod");
+    RecoverIT.put(
+        bucket, "prod/20261101T000000Z.snap", api.snapshot(folder.resolve("earlier.snap")));
+    RecoverIT.put(bucket, "prod/20261102T000000Z.snap", snapshot);
+    api.delete("busy/earlier");
+    List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
+
+    CommandLineProcess.Result result =
+        new CommandLineProcess(folder, variables(bucket))
+            .answer(
+                answers,
+                "recover",
+                "auth/userpass/",
+                "busy/earlier",
+                "--whole",
+                "--yes",
+                "--confirm",
+                "127.0.0.1");
+
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    assertThat(annCanLogIn()).isTrue();
+    assertThat(api.get("busy/earlier").data()).isEqualTo(Json.of("value", "old"));
   }
 
   private static String newToken(String policy) {

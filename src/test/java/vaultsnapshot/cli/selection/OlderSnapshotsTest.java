@@ -44,7 +44,7 @@ final class OlderSnapshotsTest {
                 snapshot("2026-12-07"),
                 snapshot("2026-12-06"),
                 snapshot("2026-12-05")));
-    assertThat(older.describe()).isEqualTo("5 older snapshots (10 MB)");
+    assertThat(older.describe()).isEqualTo("5 older snapshots (10.0 MB)");
 
     List<String> read = new ArrayList<>();
     older.search(key -> {

@@ -170,7 +170,12 @@ final class SetupIT {
         .contains("create  the policy snapshot", "create  the AWS secret", CommandContext.DRY_RUN);
     assertThat(setUp(List.of("y", "n"))).isEqualTo(ExitCode.FAILED);
     assertThat(setUp(List.of())).isEqualTo(ExitCode.FAILED);
+    assertThat(setUp(List.of(), "--yes"))
+        .as("the nodes' question is still asked")
+        .isEqualTo(ExitCode.FAILED);
     assertThat(state()).isEqualTo(state);
+    assertThat(setUp(List.of("n"), "--yes")).as(cli.err()).isZero();
+    assertThat(state()).isNotEqualTo(state);
   }
 
   @Test

@@ -6,11 +6,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.KmsClientBuilder;
 import software.amazon.awssdk.services.kms.model.DisabledException;
@@ -18,10 +17,15 @@ import software.amazon.awssdk.services.kms.model.IncorrectKeyException;
 import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
 import software.amazon.awssdk.services.kms.model.KmsInvalidStateException;
 import software.amazon.awssdk.services.kms.model.NotFoundException;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.config.AwsHttpClients;
+import vaultsnapshot.core.errors.AwsAnswer;
+import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
 /** Decrypts with the AWS KMS key of a cluster that has auto-unseal. */
@@ -66,8 +70,7 @@ final class AwsKms implements KeyService {
     } catch (SdkException failure) {
       throw new UnavailableKeyException(
           Printable.line(
-              "AWS KMS didn't decrypt: %s. %s.%s"
-                  .formatted(failure.getMessage(), advice(failure, keyArn), aboutReplica)),
+              "AWS KMS didn't decrypt: %s%s".formatted(explain(failure, keyArn), aboutReplica)),
           failure);
     }
   }
@@ -77,17 +80,13 @@ final class AwsKms implements KeyService {
   }
 
   /** Returns the ARN that a replica would have, unless the user is in the key's own Region. */
-  private static Optional<String> replicaInUsersRegion(String keyArn) {
+  private static Optional<String> replicaInUsersRegion(String keyArn) throws InvalidInputException {
     if (!isMultiRegion(keyArn)) {
       return Optional.empty();
     }
-    try {
-      String region = DefaultAwsRegionProviderChain.builder().build().getRegion().id();
-      String replica = keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region);
-      return replica.equals(keyArn) ? Optional.empty() : Optional.of(replica);
-    } catch (SdkClientException noRegion) {
-      return Optional.empty();
-    }
+    return AwsLogin.region(Optional.empty())
+        .map(region -> keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region))
+        .filter(replica -> !replica.equals(keyArn));
   }
 
   private static String describeReplica(SdkException failure, String replicaArn) {
@@ -95,25 +94,31 @@ final class AwsKms implements KeyService {
       return " There is no replica %s. If the key has one elsewhere, set AWS_REGION to a replica's Region."
           .formatted(replicaArn);
     }
-    return " The replica in your Region didn't decrypt either: %s. %s."
-        .formatted(failure.getMessage(), advice(failure, replicaArn));
+    return " The replica in your Region didn't decrypt either: " + explain(failure, replicaArn);
   }
 
-  private static String advice(SdkException failure, String keyArn) {
+  /** Leaves out the key's ARN, which the user has seen before the request. */
+  private static String explain(SdkException failure, String keyArn) {
     return switch (failure) {
-      case DisabledException _ -> "If you can, enable the key " + keyArn;
+      case DisabledException _ -> "The key is disabled. If you can, enable it.";
       case KmsInvalidStateException _ ->
-          "If you can, cancel the deletion of " + keyArn + " and enable it";
-      case NotFoundException _ -> "Check whether " + keyArn + " was deleted";
-      case SdkClientException _ ->
-          "Check that you can reach KMS, and that your AWS credentials allow kms:Decrypt on "
-              + keyArn;
-      default -> "Check that your AWS credentials allow kms:Decrypt on " + keyArn;
+          "The key is pending deletion, or unavailable. If you can, cancel the deletion and enable it.";
+      case NotFoundException _ -> "The key doesn't exist. Check whether it was deleted.";
+      case AwsServiceException refused ->
+          "%s '%s'. Check that your AWS credentials allow kms:Decrypt on the key."
+              .formatted(
+                  new AwsAnswer(refused).code(),
+                  new AwsAnswer(refused).message().replace(keyArn, "the key"));
+      default ->
+          AwsSettingsError.explain(failure)
+              .orElse(Failures.sentence(failure) + " Check that you can reach KMS.");
     };
   }
 
-  private static KmsClientBuilder client() {
-    return KmsClient.builder().httpClientBuilder(AwsHttpClients.builder());
+  private static KmsClientBuilder client() throws InvalidInputException {
+    return KmsClient.builder()
+        .httpClientBuilder(AwsHttpClients.builder())
+        .credentialsProvider(AwsLogin.credentials(Optional.empty()));
   }
 
   private static byte[] decrypt(

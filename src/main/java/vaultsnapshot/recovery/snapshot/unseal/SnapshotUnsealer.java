@@ -195,6 +195,10 @@ public final class SnapshotUnsealer implements AutoCloseable {
     throw new UnavailableKeyException(failure, unavailable);
   }
 
+  public boolean hasUsedSpareKey() {
+    return spare.wasUsed();
+  }
+
   public SealServices services() {
     return services;
   }

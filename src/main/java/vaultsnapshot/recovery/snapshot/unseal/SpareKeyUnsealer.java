@@ -43,6 +43,10 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return Optional.of(unseal(snapshot, spares));
   }
 
+  boolean wasUsed() {
+    return !lastKeys.isEmpty();
+  }
+
   /** Uses a spare key even if KMS works. */
   OpenSnapshot rehearse(SealedSnapshot snapshot) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(snapshot.seal());

@@ -161,7 +161,7 @@ final class KvSecretsTest {
             "namespaces.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(oneShare)));
     for (Map.Entry<String, SealKeyUnwrapper> seal : seals.entrySet()) {
       try (OpenSnapshot snapshot = open(seal.getKey(), seal.getValue())) {
-        assertThat(snapshot.decryptAll().get("decrypted")).as(seal.getKey()).isGreaterThan(20);
+        assertThat(snapshot.decryptAll().decrypted()).as(seal.getKey()).isGreaterThan(20);
       }
     }
     try (OpenSnapshot snapshot = open("awskms.snap", OpenableSnapshots::decryptWithKms)) {
@@ -221,9 +221,8 @@ final class KvSecretsTest {
           .hasMessageContaining("'own' has its own unseal keys");
       assertThatThrownBy(() -> snapshot.namespace("absent"))
           .hasMessageContaining("no namespace 'absent'. Check VAULT_NAMESPACE.");
-      assertThat(snapshot.decryptAll())
-          .containsKey("not decrypted, in namespaces with their own keys")
-          .hasEntrySatisfying("decrypted", count -> assertThat(count).isGreaterThan(100));
+      assertThat(snapshot.decryptAll().locked()).isPositive();
+      assertThat(snapshot.decryptAll().decrypted()).isGreaterThan(100);
       // Restoring it also reads the engines of the namespaces.
       new SnapshotRewriter(
           snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY, _ -> Set.of(""));

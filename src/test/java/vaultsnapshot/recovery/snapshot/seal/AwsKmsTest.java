@@ -75,7 +75,7 @@ final class AwsKmsTest {
     answer(400, "{\"__type\":\"AccessDeniedException\",\"message\":\"not for this role\"}");
     answer(400, "{\"__type\":\"KeyUnavailableException\",\"message\":\"Region is down\"}");
     assertThatThrownBy(() -> key.unwrap(LOST, new byte[] {1}))
-        .hasMessageContainingAll("Region is down", "not for this role", "kms:Decrypt on " + REPLICA)
+        .hasMessageContainingAll("Region is down", "not for this role", "allow kms:Decrypt")
         .hasMessageNotContaining("set AWS_REGION");
   }
 

@@ -1,0 +1,56 @@
+package vaultsnapshot.cli.backups;
+
+import com.google.gson.JsonObject;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+
+/**
+ * The result of {@code verify --decrypt}. A damaged entry ends the command before there is one.
+ *
+ * @param authentic whether the snapshot was checked for forgery
+ */
+record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boolean authentic) {
+  void print(CommandContext context, boolean json) {
+    if (json) {
+      JsonObject result =
+          Json.of(
+              "status",
+              "decrypted",
+              "passed",
+              true,
+              "key",
+              location,
+              "decrypted",
+              entries.decrypted(),
+              "unencrypted",
+              entries.unencrypted(),
+              "notDecrypted",
+              entries.locked(),
+              "checkedForForgery",
+              authentic);
+      context.printData(RecordJson.print(result).strip());
+      return;
+    }
+    printCount(context, entries.decrypted(), "decrypted");
+    printCount(context, entries.locked(), "not decrypted, in namespaces with their own keys");
+    printCount(context, entries.unencrypted(), "stored unencrypted by the cluster");
+    context.print(verdict());
+  }
+
+  private static void printCount(CommandContext context, long count, String kind) {
+    if (count > 0) {
+      context.print(Amounts.count(count, "entry") + " " + kind);
+    }
+  }
+
+  private String verdict() {
+    return "Passed: The keys decrypt "
+        + (entries.locked() == 0
+            ? "the whole snapshot."
+            : "all but the namespaces with their own keys.")
+        + (authentic ? "" : " It wasn't checked for forgery.");
+  }
+}

@@ -1,0 +1,47 @@
+package vaultsnapshot.cli.help;
+
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+
+/** Prints the script with which a shell completes commands and options. */
+@Command(
+    name = "completion",
+    mixinStandardHelpOptions = true,
+    header = "Let bash or zsh complete commands and options.",
+    description = "Add the line for your shell to ~/.bashrc or ~/.zshrc.",
+    footer = {
+      "  source <(vault-snapshot completion bash)",
+      "  source <(vault-snapshot completion zsh)"
+    })
+public final class CompletionCommand implements Callable<Integer> {
+  private final CommandContext context;
+
+  @Spec private CommandSpec specification = CommandSpec.create();
+
+  @Parameters(paramLabel = "SHELL", arity = "0..1", description = "bash or zsh.")
+  @SuppressWarnings("unused") // The same script works in both.
+  private Shell shell = Shell.bash;
+
+  enum Shell {
+    bash,
+    zsh
+  }
+
+  public CompletionCommand(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    context.printData(AutoComplete.bash("vault-snapshot", specification.root().commandLine()));
+    // In a clone, people type the path.
+    context.printData("complete -F _complete_vault-snapshot -o default ./vault-snapshot");
+    return ExitCode.SUCCESS;
+  }
+}

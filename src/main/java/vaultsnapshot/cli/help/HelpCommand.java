@@ -1,0 +1,38 @@
+package vaultsnapshot.cli.help;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+import vaultsnapshot.cli.terminal.ExitCode;
+
+/** Prints the help of a command. */
+@Command(
+    name = "help",
+    mixinStandardHelpOptions = true,
+    header = "Show a command's options and examples.",
+    footer = {"  vault-snapshot help recover", "  vault-snapshot help kv get"})
+public final class HelpCommand implements Callable<Integer> {
+  @Spec private CommandSpec specification = CommandSpec.create();
+
+  @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command's name.")
+  private List<String> words = List.of();
+
+  @Override
+  public Integer call() {
+    CommandLine command = specification.root().commandLine();
+    for (String word : words) {
+      CommandLine next = command.getSubcommands().get(word);
+      if (next == null) {
+        throw new UnmatchedArgumentException(command, List.of(word));
+      }
+      command = next;
+    }
+    command.usage(command.getOut());
+    return ExitCode.SUCCESS;
+  }
+}

@@ -1,0 +1,59 @@
+package vaultsnapshot.cli.help;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import vaultsnapshot.core.config.Version;
+
+/** The help of {@code vault-snapshot} itself: all commands, by purpose. */
+public final class Overview {
+  private record Group(String purpose, List<String> commands) {}
+
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group("Set up", List.of("setup", "check", "spare-key")),
+          new Group("Back up and watch", List.of("status", "backup", "snapshot", "list", "verify")),
+          new Group("Look into snapshots", List.of("diff", "kv", "open", "usage")),
+          new Group("Get data back", List.of("recover", "undo", "restore", "end-pause", "raft")),
+          new Group("This program", List.of("help", "version", "completion")));
+
+  private Overview() {}
+
+  /** Gives all commands their help. */
+  public static void addTo(CommandLine root) {
+    style(root);
+    root.getCommandSpec().usageMessage().descriptionHeading("").commandListHeading("%n");
+    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> list(root));
+  }
+
+  private static void style(CommandLine command) {
+    CommandSpec specification = command.getCommandSpec();
+    // Without a version, the option --version of a subcommand prints nothing.
+    specification.version("vault-snapshot " + Version.NUMBER);
+    UsageMessageSpec usage = specification.usageMessage();
+    usage.abbreviateSynopsis(true).sortOptions(false).synopsisHeading("%nUsage: ");
+    usage.descriptionHeading("%n").parameterListHeading("%n").optionListHeading("%n");
+    usage
+        .commandListHeading("%nCommands:%n")
+        .footerHeading("%nExamples:%n")
+        .longOptionsMaxWidth(24);
+    command.getSubcommands().values().forEach(Overview::style);
+  }
+
+  private static String list(CommandLine root) {
+    List<String> groups = new ArrayList<>();
+    for (Group group : GROUPS) {
+      StringBuilder text = new StringBuilder(group.purpose() + ":\n");
+      for (String name : group.commands()) {
+        CommandSpec command =
+            Objects.requireNonNull(root.getSubcommands().get(name)).getCommandSpec();
+        text.append("  %-12s%s\n".formatted(name, command.usageMessage().header()[0]));
+      }
+      groups.add(text.toString());
+    }
+    return String.join("\n", groups);
+  }
+}

@@ -1,0 +1,21 @@
+package vaultsnapshot.cli.help;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.config.Version;
+
+/** Prints the version. */
+@Command(
+    name = "version",
+    mixinStandardHelpOptions = true,
+    header = "Show the version of this program.",
+    footer = {"  vault-snapshot version", "  vault-snapshot --version"})
+public record VersionCommand(CommandContext context) implements Callable<Integer> {
+  @Override
+  public Integer call() {
+    context.print("vault-snapshot " + Version.NUMBER);
+    return ExitCode.SUCCESS;
+  }
+}

@@ -1,0 +1,155 @@
+package vaultsnapshot.cli.help;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * Says which argument is wrong, and what was probably meant. Any argument can be a secret, so the
+ * message shows only names that are short words, and the position of everything else.
+ *
+ * @param arguments all that were typed
+ */
+public record WrongArguments(List<String> arguments, ParameterException failure) {
+  private static final Pattern SHORT_WORD = Pattern.compile("[a-z]{1,12}(-[a-z]{1,12})?");
+  private static final String NEVER =
+      "Never pass a secret as an argument: other users can see it in the process list, and your shell saves it.";
+
+  /** What other programs call our commands and options. */
+  private static final Map<String, String> OTHER_NAMES =
+      Map.of(
+          "ls", "list",
+          "snapshots", "list",
+          "save", "backup",
+          "init", "setup",
+          "health", "status",
+          "read", "get",
+          "rollback", "undo",
+          "--format", "--json",
+          "--output", "--json",
+          "--cluster", "--cluster-name");
+
+  public String message() {
+    return failure instanceof UnmatchedArgumentException unmatched
+        ? describeUnknown(unmatched.getUnmatched().getFirst())
+        : withoutValues();
+  }
+
+  /** Returns the line that says where the help is. */
+  public String advice() {
+    String help = "For help, run: " + command().qualifiedName() + " --help";
+    return commandNames().isEmpty() || command().parent() == null
+        ? help
+        : "Expected a command: " + String.join(", ", commandNames()) + "\n" + help;
+  }
+
+  private CommandSpec command() {
+    return failure.getCommandLine().getCommandSpec();
+  }
+
+  private String describeUnknown(String argument) {
+    if (argument.startsWith("-")) {
+      return describeOption(argument);
+    }
+    if (commandNames().isEmpty()) {
+      return "%s is one too many for '%s'. It isn't shown, because it may be a secret. %s"
+          .formatted(position(argument), command().name(), NEVER);
+    }
+    if (!SHORT_WORD.matcher(argument).matches()) {
+      return "%s isn't a command. It isn't shown, because it may be a secret. %s"
+          .formatted(position(argument), NEVER);
+    }
+    return "Unknown command '%s'.%s".formatted(argument, suggest(argument, commandNames()));
+  }
+
+  private String describeOption(String argument) {
+    String name = argument.replaceFirst("(?s)=.*", "");
+    String word = name.replaceFirst("^--?", "");
+    // Vault's own options have only one dash.
+    String suggestion = suggest("--" + word, optionNames());
+    // After a single letter, a value can follow without a blank, as in -pSECRET.
+    boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
+    if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
+      return "%s is an unknown option. It isn't shown, because it may contain a secret. %s"
+          .formatted(position(argument), NEVER);
+    }
+    if (word.matches(".*(token|password|secret|key)") && suggestion.isEmpty()) {
+      suggestion = " Tokens come from VAULT_TOKEN, and keys from standard input. " + NEVER;
+    }
+    return "Unknown option '%s'.%s".formatted(name, suggestion);
+  }
+
+  /** Of equal arguments, the last one is the surplus one. */
+  private String position(String argument) {
+    int index = arguments.lastIndexOf(argument);
+    return index < 0 ? "An argument" : "Argument " + (index + 1);
+  }
+
+  private List<String> commandNames() {
+    return command().subcommands().entrySet().stream()
+        .filter(entry -> !entry.getValue().getCommandSpec().usageMessage().hidden())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private List<String> optionNames() {
+    return command().options().stream()
+        .filter(option -> !option.hidden())
+        .map(OptionSpec::longestName)
+        .toList();
+  }
+
+  private static String suggest(String typed, List<String> names) {
+    String other = OTHER_NAMES.getOrDefault(typed, "");
+    Optional<String> meant =
+        names.contains(other) && !names.contains(typed)
+            ? Optional.of(other)
+            : names.stream()
+                .filter(name -> isSimilar(typed, name))
+                .min(Comparator.comparingInt(name -> typingErrors(typed, name)));
+    return meant.map(" Did you mean %s?"::formatted).orElse("");
+  }
+
+  private static boolean isSimilar(String typed, String name) {
+    int letters = typed.replace("-", "").length();
+    return typingErrors(typed, name) <= (letters > 5 ? 2 : 1)
+        || (letters >= 3 && name.startsWith(typed));
+  }
+
+  /** Counts the letters that are added, missing, replaced, or swapped with their neighbour. */
+  private static int typingErrors(String typed, String name) {
+    int[][] errors = new int[typed.length() + 1][name.length() + 1];
+    for (int i = 0; i <= typed.length(); i++) {
+      for (int j = 0; j <= name.length(); j++) {
+        if (i == 0 || j == 0) {
+          errors[i][j] = i + j;
+          continue;
+        }
+        int replaced = errors[i - 1][j - 1] + (typed.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
+        errors[i][j] = Math.min(replaced, Math.min(errors[i - 1][j], errors[i][j - 1]) + 1);
+        if (i > 1
+            && j > 1
+            && typed.charAt(i - 1) == name.charAt(j - 2)
+            && typed.charAt(i - 2) == name.charAt(j - 1)) {
+          errors[i][j] = Math.min(errors[i][j], errors[i - 2][j - 2] + 1);
+        }
+      }
+    }
+    return errors[typed.length()][name.length()];
+  }
+
+  /** Returns the message without the argument that isn't a number, a date or another known form. */
+  private String withoutValues() {
+    String message = Optional.ofNullable(failure.getMessage()).orElse("Wrong arguments.");
+    String value = Optional.ofNullable(failure.getValue()).orElse("");
+    return value.isEmpty()
+        ? message
+        : message.replaceAll("(?<!\\w)" + Pattern.quote(value) + "(?!\\w)", "...");
+  }
+}

@@ -1,0 +1,42 @@
+package vaultsnapshot.cli.inspect;
+
+import com.google.gson.JsonObject;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+
+/** Prints {@code kv list --json} as the secrets are read, so that memory doesn't grow with them. */
+final class KvJsonListing {
+  private final CommandContext context;
+  private final String prefix;
+  private boolean isEmpty = true;
+
+  /** Prints the path of a namespace, as the user has typed it, before each secret. */
+  KvJsonListing(CommandContext context, String prefix) {
+    this.context = context;
+    this.prefix = prefix;
+  }
+
+  void add(KvSecret secret) {
+    JsonObject metadata = secret.metadata().orElseGet(JsonObject::new);
+    JsonObject row =
+        Json.of(
+            "path", prefix + secret.path(),
+            "version", Json.wholeNumber(metadata, "version"),
+            "createdAt", Json.text(metadata, "created_time"),
+            "deleted", secret.isDeleted());
+    context.out().print((isEmpty ? "{\"secrets\": [\n  " : ",\n  ") + row);
+    isEmpty = false;
+  }
+
+  /** After a failure, the list stays open, so that no program takes it for complete. */
+  void finish() {
+    if (!isEmpty) {
+      context.printData("\n]}");
+    }
+  }
+
+  boolean isEmpty() {
+    return isEmpty;
+  }
+}

@@ -1,0 +1,32 @@
+package vaultsnapshot.cli.options;
+
+import java.io.IOException;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.terminal.CommandContext;
+
+/** The option {@code --yes}, which answers the final question whether to write, and no other. */
+public final class YesOption {
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Answer the final question with yes. Other questions are still asked.")
+  private boolean yes;
+
+  /** For commands whose final question is the host name, which only {@code --confirm} answers. */
+  public static final class WithoutEffect {
+    @Option(
+        names = {"-y", "--yes"},
+        hidden = true)
+    @SuppressWarnings("unused") // A script that has only --yes is told to add --confirm.
+    private boolean yes;
+  }
+
+  /** Asks the final question, unless the option has answered it. */
+  public boolean confirms(CommandContext context, String question)
+      throws IOException, InterruptedException {
+    if (yes) {
+      context.print(question + " Yes, because of --yes.");
+      return true;
+    }
+    return context.confirms(question);
+  }
+}

@@ -1,0 +1,66 @@
+package vaultsnapshot.cli.terminal;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Breaks long lines between words. It never breaks a command, because people copy it, and half of a
+ * command can do something else.
+ */
+final class LineWrapper {
+  private static final int MIN_ROOM = 24;
+
+  /** The part that stays in the first line: an indentation, a list's mark, or a table's columns. */
+  private static final Pattern LEAD = Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\. |");
+
+  /** A command reaches to the end of its line, unless it stands in quotes. */
+  private static final String COMMAND =
+      "(?:(?:\\./)?(?:vault-snapshot|vault|bao|aws|sam|ssh|export|source) |VAULT_ADDR=).*";
+
+  private static final Pattern WORD = Pattern.compile(COMMAND + "|\\(?'[^']*+'\\S*+|\\S++");
+
+  private LineWrapper() {}
+
+  static String wrap(String text, int width) {
+    return Stream.of(text.split("\n", -1))
+        .map(line -> line.length() <= width ? line : wrapLine(line, width))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String wrapLine(String line, int width) {
+    int lead = leadOf(line);
+    String indent = " ".repeat(width - lead >= MIN_ROOM ? lead : 4);
+    StringBuilder text = new StringBuilder(line.substring(0, lead));
+    int column = lead;
+    int end = lead;
+    Matcher word = WORD.matcher(line).region(lead, line.length());
+    while (word.find()) {
+      int length = word.end() - end;
+      if (end > lead && column + length > width) {
+        text.append('\n').append(indent).append(word.group());
+        column = indent.length() + word.group().length();
+      } else {
+        text.append(line, end, word.end());
+        column += length;
+      }
+      end = word.end();
+    }
+    // A question ends with a blank.
+    return text.append(line, end, line.length()).toString();
+  }
+
+  /** Blanks inside a command or in quotes don't separate columns. */
+  private static int leadOf(String line) {
+    int limit = line.length();
+    Matcher word = WORD.matcher(line);
+    while (word.find() && limit == line.length()) {
+      if (word.group().contains("  ")) {
+        limit = word.start();
+      }
+    }
+    Matcher lead = LEAD.matcher(line).region(0, limit);
+    return lead.lookingAt() ? lead.end() : 0;
+  }
+}

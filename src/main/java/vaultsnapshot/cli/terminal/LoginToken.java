@@ -1,0 +1,120 @@
+package vaultsnapshot.cli.terminal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.TextDecoder;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Printable;
+
+/** Finds the token that {@code vault login} or {@code bao login} has stored, at most once. */
+public final class LoginToken {
+  private static final int MAX_BYTES = 64 * 1024;
+
+  /** The file is HCL or JSON, and can have no other setting. */
+  private static final Pattern SETTING =
+      Pattern.compile("(?m)^[ \\t{]*+\"?token_helper\"?\\s*+[=:]\\s*+\"([^\"\\n]++)\"");
+
+  private static final Pattern BLOCK_COMMENT = Pattern.compile("(?ms)^[ \\t]*+/\\*.*?\\*/");
+
+  private final Environment shell;
+  private Optional<String> token = Optional.empty();
+
+  LoginToken(Map<String, String> variables) {
+    this.shell = new Environment(variables, new Problems());
+  }
+
+  /** Returns the token, or an empty text. A helper can ask for a password, so it runs only once. */
+  synchronized String find() throws InvalidInputException {
+    if (token.isEmpty()) {
+      token = Optional.of(search());
+    }
+    return token.get();
+  }
+
+  /** OpenBao's command reads VAULT_ADDR too, but Vault's doesn't read BAO_ADDR. */
+  private String search() throws InvalidInputException {
+    boolean usesBao = shell.text("VAULT_ADDR").isEmpty() && shell.text("BAO_ADDR").isPresent();
+    Path vaultConfig = path(shell.text("VAULT_CONFIG_PATH").orElse("~/.vault"));
+    Path baoConfig = path(baoVariable("CONFIG_PATH").orElse("~/.bao"));
+
+    // With a helper, ~/.vault-token can only have a token from before the helper was set up.
+    Optional<String> own = askHelper(usesBao ? baoConfig : vaultConfig);
+    if (own.isPresent()) {
+      return own.get();
+    }
+    Optional<String> ofBao = usesBao ? Optional.empty() : askHelper(baoConfig);
+    if (ofBao.isPresent() && !ofBao.get().isEmpty()) {
+      return ofBao.get();
+    }
+    return read(path(baoVariable("TOKEN_PATH").orElse("~/.vault-token"))).strip();
+  }
+
+  private Optional<String> baoVariable(String name) {
+    return shell.text("BAO_" + name).or(() -> shell.text("VAULT_" + name));
+  }
+
+  private Path path(String name) {
+    String home = shell.text("HOME").orElse("/dev/null");
+    return Path.of(name.startsWith("~/") ? home + name.substring(1) : name);
+  }
+
+  /** Returns nothing if the file names no helper. Ansible has a file of the same name. */
+  private Optional<String> askHelper(Path config) throws InvalidInputException {
+    Matcher setting = SETTING.matcher(BLOCK_COMMENT.matcher(read(config)).replaceAll(""));
+    if (!setting.find()) {
+      return Optional.empty();
+    }
+    // Neither product searches the PATH for it.
+    String program = Path.of(setting.group(1)).toAbsolutePath().toString();
+    String problem;
+    try {
+      Process helper = start(program);
+      String printed = new String(helper.getInputStream().readNBytes(MAX_BYTES), UTF_8);
+      helper.getInputStream().close();
+      int exitCode = helper.onExit().join().exitValue();
+      if (exitCode == 0) {
+        return Optional.of(printed.strip());
+      }
+      problem = "failed with exit code " + exitCode;
+    } catch (IOException missing) {
+      problem = "can't be started";
+    }
+    throw new InvalidInputException(
+        "Settings",
+        "The token helper %s %s. Correct token_helper in %s, or set VAULT_TOKEN."
+            .formatted(Printable.line(program), problem, config));
+  }
+
+  /** Helpers keep a token for each address. They expect one, while we accept a list. */
+  private Process start(String program) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(program, "get")
+            .redirectInput(new File("/dev/null"))
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    builder.environment().clear();
+    builder.environment().putAll(shell.variables());
+    String addresses = shell.text("VAULT_ADDR").or(() -> shell.text("BAO_ADDR")).orElse("");
+    String first = addresses.replaceFirst("\\s*,.*", "");
+    builder.environment().putAll(Map.of("VAULT_ADDR", first, "BAO_ADDR", first));
+    return builder.start();
+  }
+
+  private static String read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return TextDecoder.decode(in.readNBytes(MAX_BYTES));
+    } catch (IOException none) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package vaultsnapshot.cli.terminal;
+
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The arguments that look like a token or a key. Many messages repeat a path or a file's name, and
+ * people paste a secret into the wrong place.
+ */
+public final class TypedSecrets {
+  public static final TypedSecrets NONE = new TypedSecrets(List.of());
+
+  private static final Pattern TOKEN =
+      Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
+
+  /** Unseal, recovery and seal keys have 32 or 33 bytes, in hexadecimal or Base64. */
+  private static final Pattern HEX_KEY = Pattern.compile("\\p{XDigit}{64,}+");
+
+  private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
+
+  /** A long path can have only the characters of Base64, but it has fewer capitals. */
+  private static final int MIN_CAPITALS = 6;
+
+  /** A message about a path can show just one of its folders. */
+  private static final int MIN_PART = 4;
+
+  private final List<Pattern> patterns = new ArrayList<>();
+
+  public TypedSecrets(List<String> arguments) {
+    for (String argument : arguments) {
+      for (String secret : secretsIn(argument)) {
+        Stream.concat(Stream.of(secret), Stream.of(secret.split("/", -1)))
+            .filter(part -> part.length() >= MIN_PART)
+            .forEach(part ->
+                patterns.add(Pattern.compile(part, Pattern.LITERAL | Pattern.CASE_INSENSITIVE)));
+      }
+    }
+  }
+
+  public static boolean hasSecret(String argument) {
+    return !secretsIn(argument).isEmpty();
+  }
+
+  private static List<String> secretsIn(String argument) {
+    if (exists(argument)) {
+      return List.of();
+    }
+    Stream<String> base64 =
+        find(BASE64_KEY, argument)
+            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS);
+    return Stream.concat(Stream.concat(find(TOKEN, argument), find(HEX_KEY, argument)), base64)
+        .toList();
+  }
+
+  /** A snapshot's file can have its checksum as its name. */
+  private static boolean exists(String argument) {
+    return new File(argument).exists();
+  }
+
+  private static Stream<String> find(Pattern secret, String argument) {
+    return secret.matcher(argument).results().map(MatchResult::group);
+  }
+
+  String hideIn(String message) {
+    String hidden = message;
+    for (Pattern pattern : patterns) {
+      hidden = pattern.matcher(hidden).replaceAll("(hidden: looks like a secret)");
+    }
+    return hidden;
+  }
+}

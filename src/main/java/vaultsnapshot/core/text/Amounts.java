@@ -1,0 +1,34 @@
+package vaultsnapshot.core.text;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Writes counts and sizes for people, in one form. */
+public final class Amounts {
+  private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");
+
+  private Amounts() {}
+
+  /** Returns for example "1 node" or "3 entries". */
+  public static String count(long number, String noun) {
+    if (number == 1) {
+      return "1 " + noun;
+    }
+    return number + " " + noun.replaceFirst("(?<=[^aeiou])y$", "ie") + "s";
+  }
+
+  /** Returns for example "512 B", "14.2 kB" or "1.3 GB". */
+  public static String size(long bytes) {
+    if (bytes < 1000) {
+      return bytes + " B";
+    }
+    double amount = bytes / 1000.0;
+    int unit = 0;
+    // A larger amount would be rounded to 1000.0.
+    while (amount >= 999.95 && unit < UNITS.size() - 1) {
+      amount /= 1000;
+      unit++;
+    }
+    return String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
+  }
+}
