@@ -22,6 +22,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -194,6 +195,7 @@ public final class VerifyCommand implements Callable<Integer> {
     try (ProgressLine progress = new ProgressLine(context)) {
       return new StoredSnapshotCheck(
               store.catalog().until(Deadlines.transfer()),
+              Cores.SEVERAL,
               progress.forStage(name.stamp(), version.sizeBytes()))
           .check(name, version);
     }

@@ -2,7 +2,6 @@ package vaultsnapshot.core.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,11 +33,16 @@ public final class ArchiveReader implements ArchiveContent {
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
-  /** Reads {@code meta.json}. Never closes the stream. */
+  /**
+   * Reads {@code meta.json} of an archive whose hashes needn't be checked here. Never closes the
+   * stream.
+   */
   public ArchiveReader(InputStream archive) throws IOException {
     this(new CompressedBytes(archive, (_, _) -> {}));
+    state.skipHash();
   }
 
+  /** Reads {@code meta.json} of an archive that {@link ArchiveVerifier#verifyEnd} will check. */
   ArchiveReader(CompressedBytes compressed) throws IOException {
     content = GzipContent.open(compressed);
     members = new TarReader(content);
@@ -73,9 +77,9 @@ public final class ArchiveReader implements ArchiveContent {
     return length == 0 ? Optional.empty() : Optional.of(state.read(length));
   }
 
-  /** Writes {@code state.bin} to {@code copy} while it is read. Call it before the first entry. */
-  void copyStateTo(OutputStream copy) {
-    state.copyTo(copy);
+  /** Passes {@code state.bin} to a hash that the caller closes. Call it before the first entry. */
+  void hashStateWith(StreamHash hash) {
+    state.hashWith(hash);
   }
 
   /**

@@ -3,9 +3,7 @@ package vaultsnapshot.core.archive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -27,17 +25,17 @@ public final class ArchiveVerifier {
   private ArchiveVerifier() {}
 
   /**
-   * Reads and verifies an archive to its end. Doesn't close the stream.
+   * Reads and verifies an archive to its end, on one core. Doesn't close the stream.
    *
    * @throws DamagedArchiveException if the archive is damaged
    */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
-    return verify(archive, LastingData.START_BYTES, (_, _, _) -> {}, _ -> {});
+    return verify(archive, Cores.ONE, LastingData.START_BYTES, (_, _, _) -> {}, _ -> {});
   }
 
   /**
-   * Verifies an archive, and passes on its entries in the order of their keys. Use them only after
-   * this method has returned, because a damaged archive can contain anything.
+   * Verifies an archive on several cores, and passes on its entries in the order of their keys. Use
+   * them only after this method has returned, because a damaged archive can contain anything.
    *
    * @param onEntry receives the key and value of each entry, cut off after 4 KiB
    */
@@ -45,6 +43,7 @@ public final class ArchiveVerifier {
       throws IOException {
     return verify(
         archive,
+        Cores.SEVERAL,
         SHOWN_BYTES,
         (entry, _, _) ->
             onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value()),
@@ -52,37 +51,42 @@ public final class ArchiveVerifier {
   }
 
   /** Verifies an archive, and collects what it shows of the seal. */
-  public static VerifiedSnapshot verify(InputStream archive, SealEntries.Collector seal)
-      throws IOException {
-    return verify(archive, SHOWN_BYTES, (entry, _, _) -> seal.addEntry(entry), seal::addSealedSums);
+  public static VerifiedSnapshot verify(
+      InputStream archive, Cores cores, SealEntries.Collector seal) throws IOException {
+    return verify(
+        archive, cores, SHOWN_BYTES, (entry, _, _) -> seal.addEntry(entry), seal::addSealedSums);
   }
 
   private static VerifiedSnapshot verify(
       InputStream archive,
+      Cores cores,
       int shownBytes,
       EntryStart.Receiver onEntry,
       Consumer<byte[]> onSealedSums)
       throws IOException {
-    MessageDigest sha256 = Sha256.newDigest();
     Crc32c crc32c = new Crc32c();
-    CompressedBytes compressed =
-        new CompressedBytes(
-            archive,
-            (bytes, length) -> {
-              sha256.update(bytes, 0, length);
-              crc32c.update(bytes, length);
-            });
-    try (ArchiveReader reader = new ArchiveReader(compressed)) {
-      long entries = reader.countEntries(shownBytes, onEntry);
-      List<String> unknown = verifyEnd(reader, onSealedSums);
-      return new VerifiedSnapshot(
-          compressed.sizeBytes(),
-          HexFormat.of().formatHex(sha256.digest()),
-          crc32c.base64(),
-          reader.meta(),
-          entries,
-          reader.lasting(),
-          unknown);
+    try (StreamHash archiveHash = new StreamHash(cores);
+        StreamHash stateHash = new StreamHash(cores)) {
+      CompressedBytes compressed =
+          new CompressedBytes(
+              archive,
+              (bytes, length) -> {
+                archiveHash.add(bytes, 0, length);
+                crc32c.update(bytes, length);
+              });
+      try (ArchiveReader reader = new ArchiveReader(compressed)) {
+        reader.hashStateWith(stateHash);
+        long entries = reader.countEntries(shownBytes, onEntry);
+        List<String> unknown = verifyEnd(reader, onSealedSums);
+        return new VerifiedSnapshot(
+            compressed.sizeBytes(),
+            archiveHash.finish(),
+            crc32c.base64(),
+            reader.meta(),
+            entries,
+            reader.lasting(),
+            unknown);
+      }
     }
   }
 

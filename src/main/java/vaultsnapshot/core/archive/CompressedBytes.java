@@ -2,23 +2,25 @@ package vaultsnapshot.core.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.function.ObjIntConsumer;
 import java.util.zip.Inflater;
 
 /** Reads the compressed archive and counts its bytes. */
 final class CompressedBytes {
   private final InputStream in;
   private final byte[] buffer = new byte[256 << 10];
-  private final ObjIntConsumer<byte[]> onBytes;
+  private final Receiver onBytes;
   private int position;
   private int limit;
   private long sizeBytes;
   private String part = "the gzip header";
 
-  /**
-   * @param onBytes receives each piece of the archive, as a buffer and a length
-   */
-  CompressedBytes(InputStream in, ObjIntConsumer<byte[]> onBytes) {
+  /** Receives each piece of the archive. */
+  @FunctionalInterface
+  interface Receiver {
+    void accept(byte[] buffer, int length) throws IOException;
+  }
+
+  CompressedBytes(InputStream in, Receiver onBytes) {
     this.onBytes = onBytes;
     this.in = in;
   }

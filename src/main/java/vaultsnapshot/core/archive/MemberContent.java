@@ -1,20 +1,18 @@
 package vaultsnapshot.core.archive;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 
 /** Reads the content of one tar member and computes its SHA-256. */
 final class MemberContent {
   private final GzipContent content;
-  private final MessageDigest sha256 = Sha256.newDigest();
+
   private final long sizeBytes;
   private final byte[] window;
   private int position;
   private int limit;
   private long bytesAfterWindow;
-  private OutputStream copy = OutputStream.nullOutputStream();
+  private StreamHash hash = new StreamHash(Cores.ONE);
+  private boolean isHashed = true;
 
   MemberContent(GzipContent content, long sizeBytes) {
     this.content = content;
@@ -23,9 +21,14 @@ final class MemberContent {
     this.bytesAfterWindow = sizeBytes;
   }
 
-  /** Writes the content to {@code out} while it is read. Call it before the first byte. */
-  void copyTo(OutputStream out) {
-    copy = out;
+  /** Passes the content to a hash that the caller closes. Call it before the first byte. */
+  void hashWith(StreamHash other) {
+    hash = other;
+  }
+
+  /** Saves the time for the hash, which is then wrong. */
+  void skipHash() {
+    isHashed = false;
   }
 
   long sizeBytes() {
@@ -72,8 +75,8 @@ final class MemberContent {
   }
 
   /** Returns the SHA-256 in hexadecimal. Call it once, after reading the complete content. */
-  String sha256() {
-    return HexFormat.of().formatHex(sha256.digest());
+  String sha256() throws IOException {
+    return hash.finish();
   }
 
   private void refillIfEmpty() throws IOException {
@@ -85,8 +88,9 @@ final class MemberContent {
       limit = content.position();
       position = limit - taken;
       bytesAfterWindow -= taken;
-      sha256.update(window, position, taken);
-      copy.write(window, position, taken);
+      if (isHashed) {
+        hash.add(window, position, taken);
+      }
     }
   }
 }

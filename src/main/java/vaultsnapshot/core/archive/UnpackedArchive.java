@@ -26,6 +26,7 @@ public final class UnpackedArchive {
   private final String metaJson;
   private final Instant time;
   private final long sizeBytes;
+  private final long raftIndex;
   private final byte[] sums;
   private final byte[] sealedSums;
   private long nextIndexed;
@@ -38,10 +39,12 @@ public final class UnpackedArchive {
    */
   public UnpackedArchive(InputStream archive, StagedFile state) throws IOException {
     this.state = state;
-    try (ArchiveReader reader = new ArchiveReader(archive)) {
+    try (ArchiveReader reader = new ArchiveReader(new CompressedBytes(archive, (_, _) -> {}));
+        StreamHash hash = new StreamHash(Cores.SEVERAL, state)) {
       sizeBytes = reader.meta().stateSizeBytes();
+      raftIndex = reader.meta().index();
       state.requireSpace(sizeBytes);
-      reader.copyStateTo(state);
+      reader.hashStateWith(hash);
       reader.countEntries(ArchiveVerifier.SHOWN_BYTES, this::addToIndex);
       ArchiveVerifier.verifyEnd(reader, _ -> {});
       metaJson = reader.metaJson();
@@ -58,6 +61,11 @@ public final class UnpackedArchive {
       index.putIfAbsent(entry.key(), offset);
       nextIndexed = offset + INDEX_STEP_BYTES;
     }
+  }
+
+  /** Returns the index of the last write that the snapshot certainly contains. */
+  public long raftIndex() {
+    return raftIndex;
   }
 
   /** Returns the size of all entries. */

@@ -14,6 +14,7 @@ import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.config.EventReader;
@@ -149,16 +150,16 @@ public record SnapshotCatalog(Bucket bucket) {
    */
   public VerifiedSnapshot verify(BucketObject version, LongConsumer onBytes)
       throws IOException, InterruptedException {
-    return verify(version, onBytes, new SealEntries.Collector());
+    return verify(version, onBytes, Cores.ONE, new SealEntries.Collector());
   }
 
   /** Like {@link #verify(BucketObject, LongConsumer)}, and collects what it shows of the seal. */
   public VerifiedSnapshot verify(
-      BucketObject version, LongConsumer onBytes, SealEntries.Collector seal)
+      BucketObject version, LongConsumer onBytes, Cores cores, SealEntries.Collector seal)
       throws IOException, InterruptedException {
     try (ResumingObjectReader object = open(version)) {
       return BoundedCall.run(
-          () -> ArchiveVerifier.verify(new ProgressInputStream(object, onBytes), seal),
+          () -> ArchiveVerifier.verify(new ProgressInputStream(object, onBytes), cores, seal),
           bucket.deadline(),
           object::close);
     }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.catalog.Retention.Stay;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -90,7 +91,8 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
       problems.add("archived in " + stored.storageClass());
     }
     Optional<Receipt> receipt =
-        new StoredSnapshotCheck(catalog, _ -> {}).checkReceipt(listed.name(), stored, problems);
+        new StoredSnapshotCheck(catalog, Cores.ONE, _ -> {})
+            .checkReceipt(listed.name(), stored, problems);
     return Optional.of(
         new SnapshotPage.Entry(
             stored.key(),

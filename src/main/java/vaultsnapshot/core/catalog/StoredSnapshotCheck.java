@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
@@ -19,7 +20,7 @@ import vaultsnapshot.core.s3.BucketObject;
  *
  * @param onBytes receives the number of bytes read so far, beginning with 0
  */
-public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes) {
+public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT = "The receipt is missing";
 
   /** Checks one version of a snapshot. */
@@ -46,7 +47,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, LongConsumer onBytes)
     Optional<String> unreadable = version.whyNotReadable(catalog.bucket().settings());
     if (unreadable.isEmpty()) {
       try {
-        content = Optional.of(catalog.verify(version, onBytes, seal));
+        content = Optional.of(catalog.verify(version, onBytes, cores, seal));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }

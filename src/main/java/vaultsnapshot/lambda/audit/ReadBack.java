@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -63,7 +64,7 @@ final class ReadBack {
     this.log = log;
     this.clock = clock;
     this.catalog = catalog;
-    this.reader = new StoredSnapshotCheck(catalog, bytes -> {});
+    this.reader = new StoredSnapshotCheck(catalog, Cores.ONE, bytes -> {});
   }
 
   /** Returns the keys of the snapshots that were read. */

@@ -1,0 +1,43 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import vaultsnapshot.core.stream.BackgroundOutputStream;
+
+/** Computes the SHA-256 of bytes that arrive in pieces. Closing it ends its thread. */
+final class StreamHash implements AutoCloseable {
+  private final MessageDigest sha256 = Sha256.newDigest();
+  private final OutputStream out;
+
+  StreamHash(Cores cores) {
+    this(cores, OutputStream.nullOutputStream());
+  }
+
+  /**
+   * @param copy also receives the bytes, and stays open
+   */
+  StreamHash(Cores cores, OutputStream copy) {
+    OutputStream both = new DigestOutputStream(copy, sha256);
+    out = cores == Cores.ONE ? both : new BackgroundOutputStream(both);
+  }
+
+  void add(byte[] bytes, int offset, int length) throws IOException {
+    out.write(bytes, offset, length);
+  }
+
+  /** Completes the copy, and returns the hash in hexadecimal. Call it once. */
+  String finish() throws IOException {
+    out.flush();
+    return HexFormat.of().formatHex(sha256.digest());
+  }
+
+  @Override
+  public void close() {
+    if (out instanceof BackgroundOutputStream background) {
+      background.close();
+    }
+  }
+}
