@@ -1,14 +1,12 @@
 package vaultsnapshot.cli.inspect;
 
-import com.google.gson.JsonElement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
 /** Prints the rows of {@code kv list}, with the same memory for any number of secrets. */
 final class KvListing {
@@ -16,7 +14,8 @@ final class KvListing {
   private static final int BATCH_SIZE = 10_000;
 
   private static final int NAMED_DELETED = 10;
-  private static final String ROW = "%-7s  %-30s  %s%n";
+  private static final int VERSION_WIDTH = 7;
+  private static final int TIME_WIDTH = 30;
 
   private final CommandContext context;
   private final String prefix;
@@ -34,16 +33,18 @@ final class KvListing {
     this.prefix = prefix;
   }
 
-  void add(KvSecret secret) {
+  void add(ListedSecret secret) {
     if (isEmpty) {
-      context.out().printf(ROW, "VERSION", "CREATED", "PATH");
+      context.out().print(line("VERSION", "CREATED", "PATH"));
       isEmpty = false;
     }
     String path = Printable.line(prefix + secret.path());
-    batch.add(
-        new Row(
-            secret.path(),
-            ROW.formatted(field(secret, "version"), field(secret, "created_time"), path)));
+    String text =
+        secret
+            .newest()
+            .map(newest -> line(Long.toString(newest.number()), newest.createdTime(), path))
+            .orElseGet(() -> line("-", "-", path));
+    batch.add(new Row(secret.path(), text));
     if (batch.size() == BATCH_SIZE) {
       printBatch();
     }
@@ -52,12 +53,14 @@ final class KvListing {
     }
   }
 
-  private static String field(KvSecret secret, String name) {
-    return secret
-        .metadata()
-        .flatMap(metadata -> Optional.ofNullable(metadata.get(name)))
-        .map(JsonElement::getAsString)
-        .orElse("-");
+  /** A format string would be parsed again for each of the secrets. */
+  private static String line(String version, String time, String path) {
+    return version + blanks(VERSION_WIDTH, version) + time + blanks(TIME_WIDTH, time) + path + "\n";
+  }
+
+  /** Fills a column, and adds the gap to the next one. */
+  private static String blanks(int width, String text) {
+    return " ".repeat(Math.max(0, width - text.length()) + 2);
   }
 
   private void printBatch() {

@@ -24,12 +24,22 @@ public final class Printable {
 
   /** Replaces line breaks and other control characters by escapes as in JSON. */
   public static String line(String text) {
-    return escape(IN_LINE, text);
+    return isPlain(text, false) ? text : escape(IN_LINE, text);
   }
 
   /** Replaces control characters, but keeps line breaks and tabs. */
   public static String lines(String text) {
-    return escape(IN_LINES, text);
+    return isPlain(text, true) ? text : escape(IN_LINES, text);
+  }
+
+  /** Most texts have only visible ASCII characters. A loop sees that much faster than a pattern. */
+  private static boolean isPlain(String text, boolean mayHaveLineBreaks) {
+    for (char character : text.toCharArray()) {
+      if ((character < ' ' || character > '~') && !(mayHaveLineBreaks && character == '\n')) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -40,6 +40,7 @@ import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.support.Seed;
@@ -95,7 +96,7 @@ final class RecoverIT {
     }
     try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)))) {
       KvSecrets secrets = new KvSecrets(opened.namespace(""));
-      Map<String, KvSecret> found = new HashMap<>();
+      Map<String, ListedSecret> found = new HashMap<>();
       secrets.list("", secret -> found.put(secret.path(), secret));
       // The other tests write to other mounts of the same server.
       found.keySet().removeIf(path -> !path.matches("(v1|v2|deep/v2)/.*"));
@@ -142,7 +143,8 @@ final class RecoverIT {
     return data;
   }
 
-  private static int compareUnversioned(KvSecrets secrets, Map<String, KvSecret> found, String path)
+  private static int compareUnversioned(
+      KvSecrets secrets, Map<String, ListedSecret> found, String path)
       throws IOException, InterruptedException {
     BaoAnswer live = call("GET", path, new JsonObject());
     assertThat(found.remove(path) != null).as(path).isEqualTo(live.isSuccess());
@@ -153,7 +155,7 @@ final class RecoverIT {
   }
 
   private static int compareVersions(
-      KvSecrets secrets, Map<String, KvSecret> found, String mount, String name)
+      KvSecrets secrets, Map<String, ListedSecret> found, String mount, String name)
       throws IOException, InterruptedException {
     String path = mount + "/" + name;
     BaoAnswer live = call("GET", mount + "/metadata/" + name, new JsonObject());

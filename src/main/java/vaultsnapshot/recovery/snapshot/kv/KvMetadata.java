@@ -122,7 +122,17 @@ public final class KvMetadata {
   }
 
   private Optional<Version> version(long number) {
-    return versions.stream().filter(version -> version.number() == number).findFirst();
+    for (Version version : versions) {
+      if (version.number() == number) {
+        return Optional.of(version);
+      }
+    }
+    return Optional.empty();
+  }
+
+  Optional<ListedSecret.Version> newestVersion() {
+    return version(currentVersion)
+        .map(version -> new ListedSecret.Version(version.number(), time(version.created())));
   }
 
   /** Returns the number of a version that a user asks for. As in Vault, 0 is the newest. */

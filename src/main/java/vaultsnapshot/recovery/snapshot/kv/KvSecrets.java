@@ -30,14 +30,14 @@ public record KvSecrets(Namespace namespace) {
    * @param found receives each secret; they are unsorted, because KV v2 encrypts the names
    * @throws ExplainedException after the last one, if the list is incomplete
    */
-  public void list(String path, Consumer<KvSecret> found) throws IOException {
+  public void list(String path, Consumer<ListedSecret> found) throws IOException {
     for (KvMount mount : listReadable(path, found)) {
       requireComplete(mount);
     }
   }
 
   /** Returns the engines that it has read. */
-  private List<KvMount> listReadable(String path, Consumer<KvSecret> found) throws IOException {
+  private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String folder = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
         namespace.mounts().stream()
@@ -48,8 +48,8 @@ public record KvSecrets(Namespace namespace) {
     try (EntryReader reader = namespace.open()) {
       for (KvMount mount : mounts) {
         while (reader.next(mount.namePrefix())) {
-          KvSecret secret = describe(mount, reader);
-          if ((secret.path() + "/").startsWith(folder)) {
+          ListedSecret secret = describe(mount, reader);
+          if (secret.path().startsWith(folder) || secret.path().equals(path)) {
             found.accept(secret);
           }
         }
@@ -90,17 +90,15 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  private KvSecret describe(KvMount mount, EntryReader reader) throws IOException {
+  private ListedSecret describe(KvMount mount, EntryReader reader) throws IOException {
     if (!mount.versioned()) {
       String path = mount.path() + reader.key().substring(mount.storage().length());
-      return new KvSecret(path, new JsonObject());
+      return new ListedSecret(path, Optional.empty(), false);
     }
     KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
-    return new KvSecret(
+    return new ListedSecret(
         mount.path() + metadata.name(),
-        new JsonObject(),
-        metadata.describe(metadata.currentVersion()),
-        new JsonObject(),
+        metadata.newestVersion(),
         metadata.isDeleted(reader.archive().time()));
   }
 

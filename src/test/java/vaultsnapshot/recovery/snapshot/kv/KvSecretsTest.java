@@ -248,7 +248,7 @@ final class KvSecretsTest {
               secret ->
                   secrets.put(
                       secret.path(),
-                      secret.metadata().map(all -> all.get("version").getAsString()).orElse("-")));
+                      secret.newest().map(newest -> Long.toString(newest.number())).orElse("-")));
     }
     return secrets;
   }

@@ -54,7 +54,7 @@ final class KvUpgradeTest {
 
   @Test
   void listEndsWithAnErrorOnlyIfItLacksSecrets() throws IOException {
-    List<KvSecret> listed = new ArrayList<>();
+    List<ListedSecret> listed = new ArrayList<>();
     assertThatThrownBy(() -> secrets.list("", listed::add)).hasMessageContaining(REFUSAL);
     assertThat(listed).hasSize(11);
     secrets.list("other", listed::add);
