@@ -65,7 +65,7 @@ final class PauseStep {
                     backup,
                     context.temporaryFolder(),
                     mayLoseWrites));
-    String state = StageTexts.state(result.pause(), plan.target().program());
+    String state = PauseTexts.end(result, plan.target().program());
     if (result.pause().mayBePaused()) {
       context.note(state);
     } else {

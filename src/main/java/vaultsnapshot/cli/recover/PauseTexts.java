@@ -1,11 +1,13 @@
 package vaultsnapshot.cli.recover;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.restore.WarningTexts;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.Standbys;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.recover.paused.MergedItem;
@@ -23,7 +25,8 @@ final class PauseTexts {
   static String plan(PausePlan plan, boolean isAuthentic) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "All other data stays. The cluster pauses, and its clients get errors: for seconds, or for minutes if it has gigabytes of data.");
+        "All other data stays. The cluster pauses, and its clients get errors for about %s."
+            .formatted(time(plan.expectedLength())));
     lines.add(
         "The active node loads everything again, as in a restart."
             + (plan.auditDevices().isEmpty()
@@ -43,6 +46,21 @@ final class PauseTexts {
     restarts(plan).ifPresent(lines::add);
     plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
     return String.join("\n", lines);
+  }
+
+  /** Says whether the clients are still paused, or else for how long they were. */
+  static String end(PauseResult result, String program) {
+    String state = StageTexts.state(result.pause(), program);
+    if (result.pause().clients() != PauseState.Clients.PAUSE_ENDED
+        || result.pause().mayBePaused()) {
+      return state;
+    }
+    return "%s It lasted %s.".formatted(state, time(result.length()));
+  }
+
+  private static String time(Duration time) {
+    long seconds = Math.max(1, time.plusMillis(500).toSeconds());
+    return seconds < 120 ? seconds + " s" : (seconds + 30) / 60 + " min";
   }
 
   /** Names the nodes that go on using the settings from before the restore. */

@@ -1,7 +1,8 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -35,20 +36,19 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
   }
 
   /** A plan reads the snapshot many times, so it is unpacked, with an index. */
-  private OpenSnapshot open(VaultSession session) throws IOException, InterruptedException {
+  private PresentCluster.Fresh open(VaultSession session) throws IOException, InterruptedException {
     CommandContext context = access.context();
     StagedFile unpacked = StagedFile.createIn(context.temporaryFolder());
     file = Optional.of(unpacked);
-    try (StagedFile packed = StagedFile.createIn(context.temporaryFolder());
-        OpenSnapshot opened =
-            access
-                .input()
-                .withKeysFirst(
-                    () -> PresentData.open(context, session, packed, access.unsealer()));
-        InputStream archive = packed.open()) {
-      UnpackedArchive content = new UnpackedArchive(archive, unpacked);
-      return opened.readingFrom(() -> content.open(_ -> {}, () -> {}));
-    }
+    Instant start = context.clock().instant();
+    UnpackedArchive content = PresentData.unpack(context, session, unpacked);
+    Duration downloadTime = Duration.between(start, context.clock().instant());
+    OpenSnapshot opened =
+        access
+            .input()
+            .withKeysFirst(
+                () -> PresentData.unseal(() -> content.open(_ -> {}, () -> {}), access.unsealer()));
+    return new PresentCluster.Fresh(opened, downloadTime);
   }
 
   /** Frees the disk for the snapshots of the pause. The keys stay. */

@@ -15,6 +15,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.Receipt;
@@ -137,9 +138,14 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
       CommandContext context, VaultSession cluster, StagedFile file, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     download(context, cluster, file);
+    return unseal(file::open, unsealer);
+  }
+
+  /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
+  public static OpenSnapshot unseal(SealedSnapshot.Archive archive, SnapshotUnsealer unsealer)
+      throws IOException, InterruptedException {
     try {
-      return unsealer.unsealWithSeal(
-          new SealedSnapshot(file::open), KeyRequest.Owner.RUNNING_CLUSTER);
+      return unsealer.unsealWithSeal(new SealedSnapshot(archive), KeyRequest.Owner.RUNNING_CLUSTER);
     } catch (DamagedArchiveException damaged) {
       throw damaged.ofRunningCluster();
     }
@@ -156,9 +162,20 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
   private static void download(CommandContext context, VaultSession cluster, OutputStream out)
       throws IOException, InterruptedException {
     try (ProgressLine progress = new ProgressLine(context)) {
-      LongConsumer onBytes =
-          done -> progress.reached("Reading the present data", done, Optional.empty());
-      cluster.until(Deadlines.transfer()).downloadTo(out, onBytes);
+      cluster.until(Deadlines.transfer()).downloadTo(out, shownIn(progress));
     }
+  }
+
+  /** Takes a snapshot of the cluster, and unpacks it into {@code file}. */
+  public static UnpackedArchive unpack(
+      CommandContext context, VaultSession cluster, StagedFile file)
+      throws IOException, InterruptedException {
+    try (ProgressLine progress = new ProgressLine(context)) {
+      return cluster.until(Deadlines.transfer()).unpackTo(file, shownIn(progress));
+    }
+  }
+
+  private static LongConsumer shownIn(ProgressLine progress) {
+    return done -> progress.reached("Reading the present data", done, Optional.empty());
   }
 }

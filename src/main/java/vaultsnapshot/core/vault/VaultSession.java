@@ -14,9 +14,11 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.stream.CopyingInputStream;
 import vaultsnapshot.core.stream.ProgressInputStream;
+import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
@@ -136,10 +138,29 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    */
   public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
       throws IOException, InterruptedException {
+    return download(
+        onBytes, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
+  }
+
+  /**
+   * Like {@link #downloadTo}, but unpacks the snapshot into an empty file, which the caller closes.
+   */
+  public UnpackedArchive unpackTo(StagedFile file, LongConsumer onBytes)
+      throws IOException, InterruptedException {
+    return download(onBytes, archive -> new UnpackedArchive(archive, file));
+  }
+
+  @FunctionalInterface
+  private interface Reader<T> {
+    T read(InputStream archive) throws IOException;
+  }
+
+  private <T> T download(LongConsumer onBytes, Reader<T> reader)
+      throws IOException, InterruptedException {
     try (SnapshotDownload download = download()) {
-      InputStream archive = new CopyingInputStream(new ProgressInputStream(download, onBytes), out);
+      InputStream archive = new ProgressInputStream(download, onBytes);
       return BoundedCall.run(
-          () -> ArchiveVerifier.verify(archive), vault.sender().deadline(), download::abort);
+          () -> reader.read(archive), vault.sender().deadline(), download::abort);
     } catch (DamagedArchiveException damaged) {
       throw damaged.ofRunningCluster();
     }

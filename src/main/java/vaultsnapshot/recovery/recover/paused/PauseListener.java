@@ -13,7 +13,7 @@ public interface PauseListener {
   /** The command waits for these requests of clients. */
   void waitsFor(List<String> requests);
 
-  /** Is called again and again during each wait. */
+  /** Is called again and again during each wait, also by several threads at once. */
   void pausedFor(Duration time);
 
   /**

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover.paused;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.cluster.RunningRequests;
@@ -37,6 +38,12 @@ public record PausePlan(
     List<Standbys.Problem> silentStandbys,
     List<SealableNamespace> sealable,
     List<TargetWarning> warnings) {
+  /** Even a node with little data needs this long for a restore. */
+  private static final Duration RELOAD_TIME = Duration.ofSeconds(5);
+
+  /** The rest of a pause, in times of one download. {@code bench/pause} checks both numbers. */
+  private static final int DOWNLOADS_PER_PAUSE = 2;
+
   /** Checks that the data fits into the cluster. */
   public static PausePlan of(PresentCluster cluster, OpenSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
@@ -66,6 +73,14 @@ public record PausePlan(
         new Standbys(cluster.session(), cluster.target(), Polling.REAL_TIME).findSilent(),
         SealableNamespace.findAll(cluster.session(), cluster.target()),
         warnings);
+  }
+
+  /**
+   * Estimates how long the clients will get errors. The pause takes a snapshot as the plan did, and
+   * then moves the same data several more times.
+   */
+  public Duration expectedLength() {
+    return RELOAD_TIME.plus(cluster.downloadTime().multipliedBy(DOWNLOADS_PER_PAUSE));
   }
 
   public TargetCluster target() {

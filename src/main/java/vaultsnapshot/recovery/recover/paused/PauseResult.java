@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover.paused;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import vaultsnapshot.recovery.restore.Effect;
  * What {@link PausedRestore} has done.
  *
  * @param failure the first failure. Those of the cleaning up never replace it
+ * @param length the time from the first request of the pause to its last one
  * @param lostWrites the number of writes that the restore has undone, because the user allowed that
  * @param lostRequests the requests of clients whose writes may be among them
  */
@@ -19,6 +21,7 @@ public record PauseResult(
     Effect effect,
     Optional<Exception> failure,
     PauseState pause,
+    Duration length,
     long lostWrites,
     List<String> lostRequests) {
   /** Throws the failure, if there is one. */

@@ -11,9 +11,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
@@ -94,7 +95,8 @@ public final class PausedRestore {
     try {
       checkCluster();
     } catch (IOException | InterruptedException failure) {
-      return new PauseResult(effect, Optional.of(failure), PauseState.NONE, 0, List.of());
+      return new PauseResult(
+          effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, 0, List.of());
     }
     Instant since = time.clock().instant();
     ClientPause pause =
@@ -123,7 +125,8 @@ public final class PausedRestore {
       failure = Optional.of(first);
     }
     PauseState end = endPause(pause, failure, polling);
-    return new PauseResult(effect, failure, end, activity.writes(), activity.requests());
+    Duration length = Duration.between(since, time.clock().instant());
+    return new PauseResult(effect, failure, end, length, activity.writes(), activity.requests());
   }
 
   /** Time has passed while the user read the plan. */
@@ -174,17 +177,23 @@ public final class PausedRestore {
   private long takeSnapshot(Options options, StagedFile merged, Runnable tick)
       throws IOException, InterruptedException {
     try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
-      long raftIndex =
-          cluster.within(DOWNLOAD_LIMIT).downloadTo(fresh, _ -> tick.run()).meta().index();
-      SealedSnapshot sealed =
-          new SealedSnapshot(() -> new ProgressInputStream(fresh.open(), _ -> tick.run()));
-      try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot());
-          FileChannel file = FileChannel.open(options.backup(), StandardOpenOption.WRITE)) {
-        plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
-        file.force(true);
-        plan.merge().writeMerged(paused, merged, merged::open);
+      UnpackedArchive content = cluster.within(DOWNLOAD_LIMIT).unpackTo(fresh, _ -> tick.run());
+      SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> tick.run(), () -> {}));
+      try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
+        // The clients wait for both.
+        ParallelCalls.run(calls -> {
+          calls.add(() -> writeBackup(paused, options.backup()));
+          calls.add(() -> plan.merge().writeMerged(paused, merged, merged::open));
+        });
       }
-      return raftIndex;
+      return content.raftIndex();
+    }
+  }
+
+  private void writeBackup(OpenSnapshot paused, Path backup) throws IOException {
+    try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
+      plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
+      file.force(true);
     }
   }
 

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover.paused;
 
 import java.io.IOException;
+import java.time.Duration;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
@@ -14,25 +15,31 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  * changes nothing.
  *
  * @param tokenName the name of the token that will begin the pause
+ * @param downloadTime how long the cluster needed to send the snapshot
  */
 public record PresentCluster(
     VaultSession session,
     TargetCluster target,
     RateLimits limits,
     String tokenName,
-    Engines engines) {
+    Engines engines,
+    Duration downloadTime) {
+  /** A decrypted snapshot of the cluster, and how long the cluster needed to send it. */
+  public record Fresh(OpenSnapshot snapshot, Duration downloadTime) {}
+
   /**
    * Also checks that the token can begin and end a pause.
    *
    * @param fresh takes a snapshot of the cluster, and decrypts it. The caller closes that
    */
-  public static PresentCluster read(
-      VaultSession session, TargetCluster target, Task<OpenSnapshot> fresh)
+  public static PresentCluster read(VaultSession session, TargetCluster target, Task<Fresh> fresh)
       throws IOException, InterruptedException {
     // They come before the snapshot, so that each later change is noticed.
     RateLimits limits = RateLimits.read(session.data(""));
     String tokenName = ClientPause.checkToken(session, limits);
-    return new PresentCluster(session, target, limits, tokenName, new Engines(fresh.run()));
+    Fresh taken = fresh.run();
+    return new PresentCluster(
+        session, target, limits, tokenName, new Engines(taken.snapshot()), taken.downloadTime());
   }
 
   public OpenSnapshot snapshot() {

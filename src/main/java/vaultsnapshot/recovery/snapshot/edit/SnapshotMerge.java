@@ -8,7 +8,6 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +59,7 @@ public final class SnapshotMerge {
   private final Engines planned;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
   private final ByteArrayOutputStream limits = new ByteArrayOutputStream();
-  private final String hashOfMounts;
+  private final byte[] hashOfMounts;
 
   /**
    * What the merged snapshot gets.
@@ -89,7 +88,7 @@ public final class SnapshotMerge {
     Engines oldEngines = new Engines(older);
     changes.engines().forEach(engine -> folders.add(oldEngines.folderOf(engine)));
     changes.records().forEach(change -> records.put(change.key(), change));
-    requireSameCluster(beforePause, older, inFolders(folders));
+    requireSameCluster(beforePause, older, folders);
     planned = new Engines(beforePause);
     for (Engine engine : changes.engines()) {
       if (!MountConflicts.hasNamespaceOf(engine, oldEngines, planned)) {
@@ -101,7 +100,7 @@ public final class SnapshotMerge {
     }
     copy(beforePause, QUOTAS, quotas);
     copy(beforePause, LIMITS, limits);
-    hashOfMounts = hash(older.archive(), inFolders(folders));
+    hashOfMounts = hash(older, folders);
   }
 
   private List<Engine> findRemains(Engines present, Engine added) throws IOException {
@@ -114,10 +113,12 @@ public final class SnapshotMerge {
 
   /** The entries are copied as they are stored, so the cluster must have their keys and format. */
   private static void requireSameCluster(
-      OpenSnapshot present, OpenSnapshot older, Predicate<String> copied) throws IOException {
+      OpenSnapshot present, OpenSnapshot older, List<String> copied) throws IOException {
+    List<String> prefixes = new ArrayList<>(copied);
+    prefixes.add("core/mounts");
     try (EntryReader reader = new EntryReader(older.archive().open())) {
-      while (reader.next("")) {
-        if (copied.test(reader.key()) || reader.key().startsWith("core/mounts")) {
+      for (String prefix : EntryReader.inStoredOrder(prefixes)) {
+        while (reader.next(prefix)) {
           present.keyring().decrypt(reader.key(), reader.value());
         }
       }
@@ -261,11 +262,7 @@ public final class SnapshotMerge {
             .or(contents::containsKey)
             .negate();
     try (OpenSnapshot merged = new SealedSnapshot(written).unsealWith(paused)) {
-      boolean correct =
-          hash(written, inFolders(folders)).equals(hashOfMounts)
-              && hash(written, others)
-                  .equals(hash(paused.archive(), others.and(inFolders(removed).negate())))
-              && hasContents(merged, contents);
+      boolean correct = hasEntries(merged, paused, others, inFolders(removed), contents);
       for (Map.Entry<String, List<Mount>> namespace : expected.entrySet()) {
         List<Mount> found = new MountTables(merged, namespace.getKey()).mounts();
         correct &=
@@ -278,12 +275,56 @@ public final class SnapshotMerge {
     }
   }
 
-  private static boolean hasContents(OpenSnapshot snapshot, Map<String, Optional<byte[]>> contents)
+  /**
+   * Compares all entries in one pass, because the clients wait.
+   *
+   * @param others the keys whose entries must be the same in both snapshots, unless they are
+   *     removed
+   */
+  private boolean hasEntries(
+      OpenSnapshot merged,
+      OpenSnapshot paused,
+      Predicate<String> others,
+      Predicate<String> removed,
+      Map<String, Optional<byte[]>> contents)
       throws IOException {
-    Map<String, byte[]> found = snapshot.getAll(contents.keySet());
-    return contents.entrySet().stream()
-        .allMatch(
-            record -> Arrays.equals(record.getValue().orElse(null), found.get(record.getKey())));
+    Predicate<String> inMounts = inFolders(folders);
+    Predicate<String> kept = others.and(removed.negate());
+    MessageDigest mounts = Sha256.newDigest();
+    Map<String, byte[]> found = new HashMap<>();
+    try (EntryReader written = new EntryReader(merged.archive().open());
+        EntryReader present = new EntryReader(paused.archive().open())) {
+      while (written.next("")) {
+        String key = written.key();
+        if (inMounts.test(key)) {
+          mounts.update(written.entry());
+        }
+        if (contents.containsKey(key)) {
+          found.put(key, merged.keyring().decrypt(key, written.value()));
+        }
+        if (others.test(key)
+            && !(next(present, kept) && Arrays.equals(written.entry(), present.entry()))) {
+          return false;
+        }
+      }
+      if (next(present, kept)) {
+        return false;
+      }
+    }
+    return MessageDigest.isEqual(mounts.digest(), hashOfMounts)
+        && contents.entrySet().stream()
+            .allMatch(record ->
+                Arrays.equals(record.getValue().orElse(null), found.get(record.getKey())));
+  }
+
+  /** Moves to the next entry with one of these keys. Returns false if there is none. */
+  private static boolean next(EntryReader reader, Predicate<String> keys) throws IOException {
+    while (reader.next("")) {
+      if (keys.test(reader.key())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void copy(OpenSnapshot from, String folder, OutputStream to) throws IOException {
@@ -294,20 +335,27 @@ public final class SnapshotMerge {
     }
   }
 
+  /** It is asked for each of millions of keys, so it has a loop instead of a stream. */
   private static Predicate<String> inFolders(List<String> folders) {
-    return key -> folders.stream().anyMatch(key::startsWith);
+    return key -> {
+      for (String folder : folders) {
+        if (key.startsWith(folder)) {
+          return true;
+        }
+      }
+      return false;
+    };
   }
 
-  private static String hash(SealedSnapshot.Archive archive, Predicate<String> keys)
-      throws IOException {
+  private static byte[] hash(OpenSnapshot snapshot, List<String> folders) throws IOException {
     MessageDigest digest = Sha256.newDigest();
-    try (EntryReader reader = new EntryReader(archive.open())) {
-      while (reader.next("")) {
-        if (keys.test(reader.key())) {
+    try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
+      for (String folder : EntryReader.inStoredOrder(folders)) {
+        while (reader.next(folder)) {
           digest.update(reader.entry());
         }
       }
     }
-    return HexFormat.of().formatHex(digest.digest());
+    return digest.digest();
   }
 }

@@ -2,10 +2,10 @@ package vaultsnapshot.recovery.snapshot.unseal;
 
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -27,7 +27,9 @@ public final class SnapshotUnsealer implements AutoCloseable {
   private final SealServices services;
   private final EnteredKeyUnsealer entered;
   private final SpareKeyUnsealer spare;
-  private final Set<String> shownKeys = new HashSet<>();
+
+  /** In a pause, two threads use the seal. */
+  private final Set<String> shownKeys = ConcurrentHashMap.newKeySet();
 
   /** The seal of the last stored snapshot that was opened with its own keys. */
   private Optional<Seal> knownSeal = Optional.empty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,32 @@ final class PausedRestoreTest {
   private final Map<Stage, Runnable> actions = new EnumMap<>(Stage.class);
   private final List<Optional<Exception>> reported = new ArrayList<>();
   private volatile Duration pausedFor = Duration.ZERO;
+  private Duration downloadTime = Duration.ZERO;
+
+  @Test
+  void estimateGrowsWithTheTimeForThePlansSnapshot() throws Exception {
+    assertThat(plan().expectedLength()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(10));
+    downloadTime = Duration.ofMinutes(1);
+    assertThat(plan().expectedLength()).isBetween(Duration.ofSeconds(90), Duration.ofMinutes(4));
+  }
+
+  @Test
+  void lengthLeavesOutTheWaitBeforeThePause() throws Exception {
+    PausePlan plan = plan();
+    runFor(Duration.ofSeconds(60));
+    actions.put(Stage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
+    assertThat(run(plan, false).length()).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(30));
+  }
+
+  /** Another thread writes the backup. */
+  @Test
+  void nothingIsSentWithoutTheBackup() throws Exception {
+    actions.put(Stage.PAUSING, () -> folder.resolve("backup.snap").toFile().delete());
+    PauseResult result = run(false);
+    assertThatThrownBy(result::requireSuccess).isInstanceOf(NoSuchFileException.class);
+    assertThat(stages).doesNotContain(Stage.SENDING);
+    assertEnded(result, Effect.UNCHANGED);
+  }
 
   @Test
   void quietClusterIsRestoredOnce() throws Exception {
@@ -202,7 +229,10 @@ final class PausedRestoreTest {
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(present);
     Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
     return PausePlan.of(
-        PresentCluster.read(cluster.session(), cluster.target(), () -> present),
+        PresentCluster.read(
+            cluster.session(),
+            cluster.target(),
+            () -> new PresentCluster.Fresh(present, downloadTime)),
         older,
         PauseContent.ofEngines(List.of(gone)));
   }

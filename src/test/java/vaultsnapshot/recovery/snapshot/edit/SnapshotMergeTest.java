@@ -167,6 +167,22 @@ final class SnapshotMergeTest {
   }
 
   @Test
+  void missingEntryInTheWrittenSnapshotIsNoticed() throws Exception {
+    byte[] merged = merged(present);
+    OpenSnapshot correct = open(merged);
+    for (String key : List.of("sys/policy/default", keys(merged).getLast())) {
+      ChangedEntries changes = new ChangedEntries(correct);
+      changes.remove(key);
+      OpenSnapshot wrong = open(write(new RewrittenArchive(correct, correct, changes)));
+      assertThatThrownBy(() ->
+              merge(present, "gone/")
+                  .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
+          .as(key)
+          .hasMessageContaining("other data than it should");
+    }
+  }
+
+  @Test
   void recordsChangeOnlyIfTheyAreStillAsInThePlan() throws Exception {
     String key = "sys/token/roles/app";
     OpenSnapshot planned = withEntry(present, key, "planned");
