@@ -35,6 +35,10 @@ record Candidate(String name, Run run, List<Cost> costs) {
   }
 
   double median(ToDoubleFunction<Cost> figure) {
-    return costs.stream().mapToDouble(figure).sorted().toArray()[costs.size() / 2];
+    return median(costs, figure);
+  }
+
+  static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
+    return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
   }
 }

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -46,8 +49,72 @@ public final class KvSnapshot {
 
   /** Writes an archive without compression, which {@link OpenableSnapshots#shares} open. */
   public static void write(OutputStream out, int secrets) throws IOException {
+    try (OpenSnapshot base = OpenableSnapshots.openBao()) {
+      write(out, base, secrets, 1);
+    }
+  }
+
+  /**
+   * Adds the secrets to another snapshot, all with their real names. Its engine needs a secret
+   * already.
+   */
+  public static void writeWithRealNames(OutputStream out, OpenSnapshot base, int secrets)
+      throws IOException {
+    write(out, base, secrets, secrets);
+  }
+
+  /** Copies what {@link #write} has written, without the secret {@link #path path(0)}. */
+  public static void writeWithoutFirst(OutputStream out, Path written) throws IOException {
     try (OpenSnapshot base = OpenableSnapshots.openBao();
-        EntryReader reader = new EntryReader(base.archive().open())) {
+        EntryReader reader = new EntryReader(Files.newInputStream(written))) {
+      KvMount mount = mount(base);
+      Set<String> removed =
+          Set.of(names(base).metadataKey(name(0)), KvVersions.key(mount, salt(base), name(0), 1));
+      var meta = Json.object(reader.archive().metaJson()).orElseThrow();
+      long stateBytes = meta.get("Size").getAsLong() - sizeBytes(written, removed);
+      meta.addProperty("Size", stateBytes);
+      ArchiveWriter.write(
+          out,
+          meta.toString(),
+          stateBytes,
+          state -> {
+            while (reader.next("")) {
+              if (!removed.contains(reader.key())) {
+                state.write(entry(reader.key(), reader.value()));
+              }
+            }
+          },
+          base::seal);
+    }
+  }
+
+  private static long sizeBytes(Path archive, Set<String> keys) throws IOException {
+    long bytes = 0;
+    try (EntryReader reader = new EntryReader(Files.newInputStream(archive))) {
+      for (String key : EntryReader.inStoredOrder(keys)) {
+        bytes += reader.find(key) ? entry(key, reader.value()).length : 0;
+      }
+    }
+    return bytes;
+  }
+
+  private static KvMount mount(OpenSnapshot base) throws IOException {
+    Namespace root = base.namespace("");
+    return KvMount.of(root.engineOf("secret/").orElseThrow(), root).orElseThrow();
+  }
+
+  private static KvNames names(OpenSnapshot base) throws IOException {
+    return KvNames.of(base.namespace(""), mount(base)).orElseThrow();
+  }
+
+  private static String salt(OpenSnapshot base) throws IOException {
+    String key = mount(base).storage() + "salt";
+    return new String(base.getAll(Set.of(key)).get(key), UTF_8);
+  }
+
+  private static void write(OutputStream out, OpenSnapshot base, int secrets, int realNames)
+      throws IOException {
+    try (EntryReader reader = new EntryReader(base.archive().open())) {
       SortedMap<String, Supplier<byte[]>> entries = new TreeMap<>();
       long stateBytes = 0;
       while (reader.next("")) {
@@ -55,7 +122,7 @@ public final class KvSnapshot {
         entries.put(reader.key(), () -> value);
         stateBytes += entry(reader.key(), value).length;
       }
-      stateBytes += addSecrets(base, entries, secrets);
+      stateBytes += addSecrets(base, entries, secrets, realNames);
       var meta = Json.object(reader.archive().metaJson()).orElseThrow();
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
@@ -67,18 +134,17 @@ public final class KvSnapshot {
               state.write(entry(entry.getKey(), entry.getValue().get()));
             }
           },
-          sums -> base.rootKeyMessage().withContent(sums, base.sealKey()).bytes());
+          base::seal);
     }
   }
 
   /** Returns the size of the new entries. */
   private static long addSecrets(
-      OpenSnapshot base, Map<String, Supplier<byte[]>> entries, int secrets) throws IOException {
-    Namespace root = base.namespace("");
-    KvMount mount = KvMount.of(root.engineOf("secret/").orElseThrow(), root).orElseThrow();
-    KvNames names = KvNames.of(root, mount).orElseThrow();
-    String saltKey = mount.storage() + "salt";
-    String salt = new String(base.keyring().decrypt(saltKey, entries.get(saltKey).get()), UTF_8);
+      OpenSnapshot base, Map<String, Supplier<byte[]>> entries, int secrets, int realNames)
+      throws IOException {
+    KvMount mount = mount(base);
+    KvNames names = names(base);
+    String salt = salt(base);
     byte[] data = field(1, Json.of("value", VALUE).toString().getBytes(UTF_8));
     int overhead = base.keyring().encrypt("", new byte[0]).length;
     Map<Integer, String> folders = new HashMap<>();
@@ -89,8 +155,8 @@ public final class KvSnapshot {
       random.nextBytes(randomName);
       String folder = folders.computeIfAbsent(i % FOLDERS, n -> names.metadataKey("team-" + n));
       String key =
-          i == 0
-              ? names.metadataKey(name(0))
+          i < realNames
+              ? names.metadataKey(name(i))
               : folder + "/" + Base64.getUrlEncoder().encodeToString(randomName);
       String version = KvVersions.key(mount, salt, name(i), 1);
       byte[] metadata = metadata(name(i));

@@ -1,0 +1,136 @@
+package vaultsnapshot.programs.bench;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.support.fakes.KvSnapshot;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.Waiting;
+
+/**
+ * Measures {@code diff} and {@code undo --dry-run} after many deletions. Start it with {@code
+ * bench/accident}.
+ */
+public final class AccidentBench {
+  private static final int ENTITIES_PER_DELETION = 1_000;
+
+  private AccidentBench() {}
+
+  /**
+   * Writes the snapshot {@code from.snap} with so many items, which the cluster lacks afterwards.
+   */
+  @FunctionalInterface
+  private interface Accident {
+    void happen(BenchCluster cluster, int items) throws IOException;
+  }
+
+  /**
+   * Measures each accident at a tenth of its size, and at its size.
+   *
+   * @param arguments the number of KV secrets, and the number of entities
+   */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    List<String> rows = new ArrayList<>();
+    rows.addAll(rows("KV secrets", Integer.parseInt(arguments[0]), AccidentBench::loseSecrets));
+    rows.addAll(rows("entities", Integer.parseInt(arguments[1]), AccidentBench::loseEntities));
+    System.out.println(
+        "| deleted | command | wall time | peak memory | a tenth: wall time | a tenth: peak memory | time at ten times the changes | memory for one more change |");
+    System.out.println("|---|---|---:|---:|---:|---:|---:|---:|");
+    rows.forEach(System.out::println);
+  }
+
+  private static List<String> rows(String kind, int items, Accident accident)
+      throws IOException, InterruptedException {
+    List<Candidate> few = measure(items / 10, accident);
+    List<Candidate> many = measure(items, accident);
+    List<String> rows = new ArrayList<>();
+    for (int i = 0; i < many.size(); i++) {
+      double seconds = many.get(i).median(Cost::wallSeconds);
+      double mib = many.get(i).median(Cost::peakMib);
+      double fewSeconds = few.get(i).median(Cost::wallSeconds);
+      double fewMib = few.get(i).median(Cost::peakMib);
+      rows.add(
+          String.format(
+              Locale.ROOT,
+              "| %,d %s | %s | %.1f s | %.0f MiB | %.1f s | %.0f MiB | %.1f times | %.1f KiB |",
+              items,
+              kind,
+              many.get(i).name(),
+              seconds,
+              mib,
+              fewSeconds,
+              fewMib,
+              seconds / fewSeconds,
+              (mib - fewMib) * 1024 / (items - items / 10)));
+    }
+    return rows;
+  }
+
+  private static List<Candidate> measure(int items, Accident accident)
+      throws IOException, InterruptedException {
+    try (BenchCluster cluster = BenchCluster.start()) {
+      accident.happen(cluster, items);
+      cluster.snapshot("to.snap");
+      return Candidate.measure(
+          List.of(
+              new Candidate(
+                  "`diff`", () -> run(cluster, "diff from.snap to.snap", items + " deleted")),
+              new Candidate(
+                  "`undo --dry-run`",
+                  () -> run(cluster, "undo from.snap to.snap --dry-run", items + " "))));
+    }
+  }
+
+  private static Cost run(BenchCluster cluster, String arguments, String expected)
+      throws IOException, InterruptedException {
+    Cost cost = cluster.run(arguments);
+    if (!cluster.output().contains(expected)) {
+      throw new IOException("This command printed a wrong result: " + arguments);
+    }
+    return cost;
+  }
+
+  /** The secrets are added only to the snapshot, because the server would need many minutes. */
+  private static void loseSecrets(BenchCluster cluster, int count) throws IOException {
+    BaoApi api = cluster.api();
+    api.post("sys/mounts/secret", Json.of("type", "kv-v2"));
+    Waiting.until(
+        "KV v2 answers",
+        Duration.ofSeconds(30),
+        () -> api.statusOf("secret/config").equals(Optional.of(200)));
+    api.post("secret/data/kept", Json.of("data", Json.of("password", "1")));
+    byte[] key = OpenableSnapshots.combine(cluster.unsealKeys().toArray(String[]::new));
+    byte[] archive = Files.readAllBytes(cluster.snapshot("base.snap"));
+    try (OpenSnapshot base = OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.of(key));
+        OutputStream out = Files.newOutputStream(cluster.folder().resolve("from.snap"))) {
+      KvSnapshot.writeWithRealNames(out, base, count);
+    }
+  }
+
+  private static void loseEntities(BenchCluster cluster, int count) {
+    BaoApi api = cluster.api();
+    List<String> ids =
+        IntStream.range(0, count)
+            .parallel()
+            .mapToObj(
+                i -> api.post("identity/entity", Json.of("name", "user-" + i, "policies", "user")))
+            .map(answer -> answer.data().get("id").getAsString())
+            .toList();
+    cluster.snapshot("from.snap");
+    for (int i = 0; i < count; i += ENTITIES_PER_DELETION) {
+      api.post(
+          "identity/entity/batch-delete",
+          Json.of("entity_ids", ids.subList(i, Math.min(count, i + ENTITIES_PER_DELETION))));
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package vaultsnapshot.programs.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.WorkFolder;
+
+/** A server with one node, and a folder in which commands for it run. */
+record BenchCluster(LocalCluster server, WorkFolder folder) implements AutoCloseable {
+  static BenchCluster start() {
+    return new BenchCluster(LocalCluster.start(1), WorkFolder.temporary("bench"));
+  }
+
+  BaoApi api() {
+    return server.admin();
+  }
+
+  Path snapshot(String name) {
+    return api().snapshot(folder.resolve(name));
+  }
+
+  List<String> unsealKeys() {
+    return server.keys().unsealKeys().subList(0, server.keys().threshold());
+  }
+
+  /** Runs a shell's command with the variables of the {@code vault} command. */
+  Cost shell(String command) throws IOException, InterruptedException {
+    return Cost.ofCommand(
+        "cd '%s' && %s".formatted(folder.path(), command),
+        Map.of(
+            "VAULT_ADDR",
+            server.vaultAddress(),
+            "VAULT_CACERT",
+            server.ca().writePem(folder.resolve("ca.pem")).toString(),
+            "VAULT_TOKEN",
+            server.keys().rootToken()));
+  }
+
+  /** Runs {@code vault-snapshot}, and enters the unseal keys. */
+  Cost run(String arguments) throws IOException, InterruptedException {
+    Files.write(folder.resolve("keys"), unsealKeys());
+    return shell(
+        "%s %s < keys > output 2>&1 || { tail output >&2; false; }"
+            .formatted(CommandJvm.command(), arguments));
+  }
+
+  /** Returns what the last {@link #run} has printed. */
+  String output() throws IOException {
+    return Files.readString(folder.resolve("output"));
+  }
+
+  @Override
+  public void close() {
+    folder.close();
+    server.close();
+  }
+}
