@@ -3,7 +3,7 @@ package vaultsnapshot.cli.inspect;
 import com.google.gson.JsonObject;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
 /** Prints {@code kv list --json} as the secrets are read, so that memory doesn't grow with them. */
 final class KvJsonListing {
@@ -17,13 +17,12 @@ final class KvJsonListing {
     this.prefix = prefix;
   }
 
-  void add(KvSecret secret) {
-    JsonObject metadata = secret.metadata().orElseGet(JsonObject::new);
+  void add(ListedSecret secret) {
     JsonObject row =
         Json.of(
             "path", prefix + secret.path(),
-            "version", Json.wholeNumber(metadata, "version"),
-            "createdAt", Json.text(metadata, "created_time"),
+            "version", secret.newest().map(ListedSecret.Version::number),
+            "createdAt", secret.newest().map(ListedSecret.Version::createdTime),
             "deleted", secret.isDeleted());
     context.out().print((isEmpty ? "{\"secrets\": [\n  " : ",\n  ") + row);
     isEmpty = false;
