@@ -97,8 +97,13 @@ final class OtherSealsIT {
   private void disabledKeyVersionIsNoticedBeforeTheRestore(
       LocalCluster unsealer, LocalCluster cluster, Map<String, String> transit) {
     String snapshot = cluster.admin().snapshot(folder.resolve("rotated.snap")).toString();
-    restart(cluster);
     String[] dryRun = {"restore", snapshot, "--dry-run"};
+    unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 2));
+    assertThat(succeed(cli(cluster, transit, "old").run(dryRun)).out())
+        .as("before the node's restart")
+        .contains("v1). If that version is disabled", "min_decryption_version");
+    unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 1));
+    restart(cluster);
     assertThat(succeed(cli(cluster, transit, "old").run(dryRun)).out())
         .doesNotContain("stays sealed");
 

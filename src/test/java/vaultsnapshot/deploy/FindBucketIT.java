@@ -23,6 +23,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.servers.LocalAws;
@@ -142,5 +143,7 @@ final class FindBucketIT {
     s3.deleteObject(request -> request.bucket(bucket).key(keys.getFirst()));
     assertThat(cli.run("list").err())
         .contains("deleted before their time: " + keys.getFirst() + ". ");
+    assertThat(Json.texts(Json.object(cli.run("list --json").out()).orElseThrow(), "deletedEarly"))
+        .containsExactly(keys.getFirst());
   }
 }

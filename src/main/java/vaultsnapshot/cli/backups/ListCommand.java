@@ -67,19 +67,18 @@ public final class ListCommand implements Callable<Integer> {
       SnapshotPage page =
           new SnapshotPageReader(store.catalog(), store.settings().cluster(), context::note)
               .page(since, first, limit);
-      context.printData(json ? page.toJson().strip() : text(page));
+      // Some stores have no versions, and read-only credentials often may not list them.
+      Optional<List<String>> deleted =
+          Task.unlessRefused(new EarlyDeletions(store.catalog())::find);
+      context.printData(json ? page.toJson(deleted).strip() : text(page));
       String note = page.total() == 0 ? store.notFound() : store.describeBucket(false);
       note.lines().forEach(context::note);
-      reportEarlyDeletions(store);
+      reportEarlyDeletions(deleted.orElse(List.of()));
       return ExitCode.SUCCESS;
     }
   }
 
-  private void reportEarlyDeletions(CatalogConnection store)
-      throws IOException, InterruptedException {
-    // Some stores have no versions, and read-only credentials often may not list them.
-    List<String> keys =
-        Task.unlessRefused(new EarlyDeletions(store.catalog())::find).orElse(List.of());
+  private void reportEarlyDeletions(List<String> keys) {
     if (!keys.isEmpty()) {
       context.note(
           "Warning: These snapshots were deleted before their time: %s. S3 keeps them only for a limited time. To bring them back, follow \"Bring back deleted snapshots\" in docs/retention.md."

@@ -164,10 +164,11 @@ public final class DiffCommand implements Callable<Integer> {
   private int history(Instant start, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
     List<Interval> intervals = new ArrayList<>();
+    List<String> leftOut = new ArrayList<>();
     int exitCode = ExitCode.SUCCESS;
     Optional<Stored> newer = Optional.empty();
     try (CatalogConnection store = CatalogConnection.open(context)) {
-      List<ListedSnapshot> snapshots = newestFirst(store, start);
+      List<ListedSnapshot> snapshots = newestFirst(store, start, leftOut);
       context.note(DiffTexts.download(snapshots));
       for (int i = 0; i < snapshots.size(); i++) {
         ListedSnapshot listed = snapshots.get(i);
@@ -177,6 +178,7 @@ public final class DiffCommand implements Callable<Integer> {
           older = read(store, listed, newer.map(Stored::snapshot), unsealer);
         } catch (DamagedArchiveException damaged) {
           context.note("Left out: %s. %s".formatted(listed.name().key(), damaged.getMessage()));
+          leftOut.add(listed.name().key());
           exitCode = ExitCode.DAMAGED;
           continue;
         }
@@ -195,12 +197,17 @@ public final class DiffCommand implements Callable<Integer> {
         newer.get().close();
       }
     }
-    new DiffTexts(context, scope(), json).printHistory(intervals);
+    new DiffTexts(context, scope(), json).printHistory(intervals, leftOut);
     return exitCode;
   }
 
-  /** Returns the snapshots since a time, and the one before them, in which the changes start. */
-  private List<ListedSnapshot> newestFirst(CatalogConnection store, Instant start)
+  /**
+   * Returns the snapshots since a time, and the one before them, in which the changes start.
+   *
+   * @param leftOut gets the keys of those that can't be read
+   */
+  private List<ListedSnapshot> newestFirst(
+      CatalogConnection store, Instant start, List<String> leftOut)
       throws IOException, InterruptedException {
     List<ListedSnapshot> all = store.catalog().list();
     if (all.isEmpty()) {
@@ -214,6 +221,7 @@ public final class DiffCommand implements Callable<Integer> {
       }
       Optional<String> unreadable = listed.whyNotReadable(store.catalog());
       if (unreadable.isPresent()) {
+        leftOut.add(listed.name().key());
         context.note(
             "Left out, so changes can be missing: %s. %s"
                 .formatted(listed.name().key(), unreadable.get()));

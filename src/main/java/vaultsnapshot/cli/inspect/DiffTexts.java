@@ -67,7 +67,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
     explainScope(diff.changes().isEmpty());
   }
 
-  void printHistory(List<Interval> intervals) {
+  void printHistory(List<Interval> intervals, List<String> leftOut) {
     boolean withLines = !scope.path().isEmpty();
     TextTable table =
         new TextTable(1, 2, 3).row("UNTIL", "ADDED", "CHANGED", "DELETED", withLines ? "WHAT" : "");
@@ -86,7 +86,11 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
     context.printData(
         json
             ? RecordJson.print(
-                    Json.of("intervals", intervals.stream().map(DiffTexts::toJson).toList()))
+                    Json.of(
+                        "intervals",
+                        intervals.stream().map(DiffTexts::toJson).toList(),
+                        "leftOut",
+                        leftOut))
                 .strip()
             : table.text());
     for (Interval interval : intervals) {
@@ -106,6 +110,11 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
                         Printable.shellWord(worst.to()),
                         withLines ? " --path " + Printable.shellWord(scope.path()) : "",
                         AwsLogin.typedOptions())));
+    if (!leftOut.isEmpty()) {
+      context.note(
+          "Warning: Changes can be missing, because %s couldn't be read. The lines above say why."
+              .formatted(Amounts.count(leftOut.size(), "snapshot")));
+    }
   }
 
   /** A mistyped path or a forgotten variable mustn't look as if nothing had happened. */

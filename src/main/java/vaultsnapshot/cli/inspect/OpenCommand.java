@@ -29,6 +29,7 @@ import vaultsnapshot.recovery.restore.TemporaryServer;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 
 /** Opens a snapshot in a temporary server. */
 @Command(
@@ -126,7 +127,9 @@ public final class OpenCommand implements Callable<Integer> {
     Instant deadline = Deadlines.transfer();
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument)) {
       context.note("Snapshot: " + selected.location());
-      ServerVersion version = SnapshotOrigin.readBeginning(selected.open(deadline)).newestVersion();
+      String reported = selected.reportedVersion().orElse("");
+      ServerVersion version =
+          SnapshotOrigin.readBeginning(selected.open(deadline)).newestVersion().reporting(reported);
       InstalledServer program = InstalledServer.find(path(), version);
       context.note("Server:   %s, %s".formatted(program.version(), program.program()));
       try (TemporarySnapshot file = TemporarySnapshot.copy(context, selected);
@@ -135,7 +138,9 @@ public final class OpenCommand implements Callable<Integer> {
         TemporaryServer server = TemporaryServer.start(program, context.temporaryFolder());
         try {
           context.note("Waiting until the server has loaded the snapshot.");
-          RestoreTexts.report(server.load(source, deadline)).lines().forEach(context::note);
+          RewriteReport report =
+              server.load(source, ServerVersion.of(source).reporting(reported), deadline);
+          RestoreTexts.report(report).lines().forEach(context::note);
           context.note(
               "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
           String time = selected.takenAt().map(", %s,"::formatted).orElse("");

@@ -18,7 +18,6 @@ import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.SealKeyChange;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
-import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -26,7 +25,6 @@ import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.SnapshotMeta;
-import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
@@ -129,7 +127,7 @@ public final class RestoreCommand implements Callable<Integer> {
       SnapshotMeta meta = snapshot.verify(context, origin).meta();
       ClusterComparison comparison =
           new ClusterComparison(
-              target, snapshot.clusterId(), reportedVersion(snapshot), meta, origin, newCluster);
+              target, snapshot.clusterId(), snapshot.reportedVersion(), meta, origin, newCluster);
       comparison.requirePossible();
       OldCluster oldCluster = typedDecision();
       RestoreMethod method =
@@ -161,13 +159,6 @@ public final class RestoreCommand implements Callable<Integer> {
       return OldCluster.RUNS;
     }
     return move ? OldCluster.IS_GONE : OldCluster.UNKNOWN;
-  }
-
-  private static Optional<String> reportedVersion(SelectedSnapshot snapshot) {
-    if (snapshot instanceof SnapshotInBucket stored) {
-      return Optional.ofNullable(stored.version().metadata().get(ObjectMetadata.VAULT_VERSION));
-    }
-    return Optional.empty();
   }
 
   private PlainRestore plain(

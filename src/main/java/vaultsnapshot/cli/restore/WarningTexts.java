@@ -29,7 +29,7 @@ public final class WarningTexts {
           "This snapshot needs an old version of the seal's key (%s). If that version is disabled, the cluster stays sealed after its next restart."
               .formatted(Printable.line(keyId));
       case TargetWarning.OtherNonVoters(List<String> nodeIds) ->
-          "The snapshot has other non-voters than this cluster, so these nodes can gain or lose their vote: %s."
+          "The snapshot has other non-voters than this cluster, so these nodes can gain or lose their vote: %s. Afterwards, check 'bao operator raft list-peers', and correct it with 'demote' or 'promote'."
               .formatted(Printable.line(String.join(", ", nodeIds)));
     };
   }
@@ -45,7 +45,7 @@ public final class WarningTexts {
           "Make sure that it is enabled before you confirm. The command couldn't check it: "
               + Printable.line(old.reason());
       case TargetWarning.OtherNonVoters _ ->
-          "Afterwards, check 'bao operator raft list-peers', and correct it with 'demote' or 'promote'.";
+          "A node that was joined as a non-voter after the snapshot becomes a voter, and then counts for the quorum.";
     };
   }
 }

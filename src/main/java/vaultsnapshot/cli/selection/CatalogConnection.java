@@ -133,6 +133,10 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         return overview.onlyCluster().get();
       }
       found = describe(overview, true);
+      if (overview.clusters().isEmpty()) {
+        found +=
+            "\nIf its snapshots were deleted, 'list' then names those that can be brought back.";
+      }
     } catch (BucketException failure) {
       // Credentials can be limited to one folder.
       if (failure.status() != 403) {
@@ -181,7 +185,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
 
   /** Returns the message for a search without results. */
   public String notFound() throws InterruptedException {
-    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one. %s"
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one. If snapshots were deleted, 'list' names those that can be brought back. %s"
         .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
   }
 

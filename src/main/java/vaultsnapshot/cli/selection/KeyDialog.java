@@ -60,7 +60,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
       case UnsealNotice.HasTwoKeys _ ->
           "The snapshot's checksums are sealed with another key than its data. If the cluster never had both keys, the snapshot is forged.";
       case UnsealNotice.NotChecked(Seal seal) ->
-          "The snapshot names the seal '%s', whose key isn't available. If the cluster never had that seal and key, the snapshot is forged."
+          "The snapshot isn't checked for forgery, because the key of its seal '%s' isn't available. If the cluster never had that seal and key, the snapshot is forged."
               .formatted(Printable.line((seal.type() + " " + seal.keyId()).strip()));
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
           "The snapshot of %s needs other keys.".formatted(takenAt);

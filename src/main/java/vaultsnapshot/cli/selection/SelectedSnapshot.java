@@ -47,6 +47,14 @@ public interface SelectedSnapshot extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns the version that took it, if the object's metadata has that. After a rollback, the data
+   * still names the newer version.
+   */
+  default Optional<String> reportedVersion() {
+    return Optional.empty();
+  }
+
   /** Names its cluster, if the object's metadata does. */
   default Optional<String> cluster() {
     return Optional.empty();

@@ -81,6 +81,11 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
   }
 
   @Override
+  public Optional<String> reportedVersion() {
+    return Optional.ofNullable(version.metadata().get(ObjectMetadata.VAULT_VERSION));
+  }
+
+  @Override
   public Optional<String> cluster() {
     return clusterId().map(_ -> ObjectMetadata.describeCluster(version));
   }

@@ -6,7 +6,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   /** Such a cluster goes on working, so its snapshots can be the only sign. */
   private static final String SEAL_HINT =
-      "With auto-unseal, check that the cluster can use its seal, such as its KMS key: each snapshot needs it at its end";
+      "With auto-unseal, check that the cluster can use its seal, such as its KMS key or its transit server and token: each snapshot needs it at its end";
 
   private final String problem;
   private final boolean brokeOff;

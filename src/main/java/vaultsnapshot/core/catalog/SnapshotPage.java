@@ -43,8 +43,12 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
     }
   }
 
-  /** Returns the page as indented JSON. */
-  public String toJson() {
+  /**
+   * Returns the page as indented JSON.
+   *
+   * @param deletedEarly what {@link EarlyDeletions} has found, if it could look
+   */
+  public String toJson(Optional<List<String>> deletedEarly) {
     JsonArray list = new JsonArray();
     for (Entry entry : entries) {
       JsonObject json = RecordJson.tree(entry);
@@ -54,10 +58,17 @@ public record SnapshotPage(String cluster, int total, List<Entry> entries, Optio
     }
     return RecordJson.print(
         Json.of(
-            "status", "listed",
-            "cluster", cluster,
-            "total", total,
-            "next", next,
-            "snapshots", list));
+            "status",
+            "listed",
+            "cluster",
+            cluster,
+            "total",
+            total,
+            "next",
+            next,
+            "deletedEarly",
+            deletedEarly,
+            "snapshots",
+            list));
   }
 }

@@ -123,7 +123,9 @@ public enum TargetCheck {
       return Optional.empty();
     }
     Seal old = plain.comparison().origin().seal();
-    if (!target.seal().hasOtherVersionThan(old)) {
+    // A node that has run since before a rotation still has its own root key in the old version.
+    boolean canTry = target.seal().hasKeyOf(old) && plain.services().hasTransitSettings(old);
+    if (!canTry && !target.seal().hasOtherVersionThan(old)) {
       return Optional.empty();
     }
     Optional<String> refusal = plain.services().whyNotOpened(old);

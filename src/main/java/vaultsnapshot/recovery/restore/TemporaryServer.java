@@ -155,18 +155,18 @@ public final class TemporaryServer implements AutoCloseable {
     }
   }
 
-  /** Loads a snapshot, without what needs other systems, and returns what that is. */
-  public RewriteReport load(OpenSnapshot snapshot, Instant deadline)
+  /**
+   * Loads a snapshot, without what needs other systems, and returns what that is.
+   *
+   * @param version the server that took the snapshot
+   */
+  public RewriteReport load(OpenSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.until(deadline);
     try (OpenSnapshot own = openOwn(cluster)) {
       RewrittenRestore rewritten =
           RewrittenRestore.prepare(
-              snapshot,
-              ServerVersion.of(snapshot),
-              own,
-              SnapshotRewriter.Purpose.ISOLATED,
-              _ -> Set.of(""));
+              snapshot, version, own, SnapshotRewriter.Purpose.ISOLATED, _ -> Set.of(""));
       TargetCluster target = TargetCluster.read(cluster);
       // A new server with these settings can only pass or fail. It has nothing to warn of.
       TargetCheck.runAll(cluster, target, rewritten.incoming());

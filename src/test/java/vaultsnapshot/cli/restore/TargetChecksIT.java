@@ -277,6 +277,10 @@ final class TargetChecksIT {
     succeed(cli.run("snapshot"));
     assertThat(succeed(cli.run("restore", "newest", "--dry-run")).out())
         .doesNotContain("the older");
+    Map<String, String> withOldProgram = new HashMap<>(cli.variables());
+    withOldProgram.putAll(transit());
+    withOldProgram.put("PATH", InstalledTools.oldVault().getParent().toString());
+    succeed(new CommandRunner(withOldProgram).run("open", "newest", "--", "/bin/sh", "-c", "exit"));
   }
 
   @Test

@@ -19,6 +19,7 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
@@ -48,6 +49,17 @@ final class ArchivedSnapshotsIT {
     Result history = history();
     assertThat(history.exitCode()).as(history.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(history.out()).containsPattern("2025-12-24T13:00:00Z +\\d+ +\\d+ +[1-9]");
+
+    String between = "prod/20251224T123000Z.snap";
+    put(between, "snapshot.snap", "DEEP_ARCHIVE");
+    Result incomplete =
+        cli.answer(OpenableSnapshots.shares(), "diff", "--since", "2025-12-24", "--json");
+    assertThat(Json.texts(Json.object(incomplete.out()).orElseThrow(), "leftOut"))
+        .containsExactly(between);
+    assertThat(incomplete.err().lines())
+        .last()
+        .asString()
+        .startsWith("Warning: Changes can be missing");
   }
 
   private Result history() {

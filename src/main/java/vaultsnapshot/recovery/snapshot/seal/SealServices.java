@@ -33,6 +33,11 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
                 KeyService.all().stream().map(KeyService::type).collect(Collectors.joining(", "))));
   }
 
+  /** Returns whether this is a transit seal, and the user has said where its server is. */
+  public boolean hasTransitSettings(Seal seal) {
+    return seal.isTransit() && !variables.getOrDefault(TransitSeal.PREFIX + "ADDR", "").isBlank();
+  }
+
   /** Returns whether the user's credentials can decrypt snapshots with this seal. */
   public boolean opens(Seal seal) {
     return !seal.keyId().isEmpty() && whyNotOpened(seal).isEmpty();

@@ -34,7 +34,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  */
 record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     implements SealKeyUnwrapper {
-  private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
+  static final String PREFIX = "VAULT_TRANSIT_SEAL_";
   private static final String NAME = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
