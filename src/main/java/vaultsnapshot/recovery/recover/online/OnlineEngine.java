@@ -21,6 +21,9 @@ final class OnlineEngine {
   private final Selection selection;
   private final Predicate<String> search;
 
+  /** Each item asks for it, and an undo can have 100,000 paths. */
+  private final boolean isCopy;
+
   /**
    * @param selection has only paths in this engine
    * @param search learns the complete path of each item, and returns whether it is wanted
@@ -38,6 +41,7 @@ final class OnlineEngine {
     this.live = live;
     this.selection = selection;
     this.search = search;
+    this.isCopy = selection.paths().stream().anyMatch(WantedPath::isCopy);
   }
 
   Namespace home() {
@@ -81,7 +85,7 @@ final class OnlineEngine {
 
   /** Returns whether the items go to another path than their own. */
   boolean isCopy() {
-    return selection.paths().stream().anyMatch(WantedPath::isCopy);
+    return isCopy;
   }
 
   /** Returns where an item goes, below the live engine. */

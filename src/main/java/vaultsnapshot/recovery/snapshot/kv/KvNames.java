@@ -20,7 +20,12 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class KvNames {
   private static final String DIGITS =
       "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-  private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
+  private static final int BASE = DIGITS.length();
+
+  /** Dividing a large number is slow, so each division gives as many digits as fit into an int. */
+  private static final int GROUP_DIGITS = 5;
+
+  private static final BigInteger GROUP = BigInteger.valueOf(BASE).pow(GROUP_DIGITS);
 
   /** The engine never rotates the key of its names. */
   private static final String KEY_VERSION = "1";
@@ -91,9 +96,14 @@ public final class KvNames {
     StringBuilder digits = new StringBuilder();
     BigInteger rest = new BigInteger(1, text.getBytes(StandardCharsets.US_ASCII));
     while (rest.signum() > 0) {
-      BigInteger[] step = rest.divideAndRemainder(BASE);
-      digits.append(DIGITS.charAt(step[1].intValue()));
+      BigInteger[] step = rest.divideAndRemainder(GROUP);
       rest = step[0];
+      int group = step[1].intValue();
+      // Only the highest group has no leading zeros.
+      for (int i = 0; i < GROUP_DIGITS && (group > 0 || rest.signum() > 0); i++) {
+        digits.append(DIGITS.charAt(group % BASE));
+        group /= BASE;
+      }
     }
     return digits.reverse().toString();
   }
