@@ -22,7 +22,8 @@ import vaultsnapshot.support.servers.Waiting;
  * bench/accident}.
  */
 public final class AccidentBench {
-  private static final int ENTITIES_PER_DELETION = 1_000;
+  /** OpenBao refuses a request with 1,000 texts. */
+  private static final int ENTITIES_PER_DELETION = 500;
 
   private AccidentBench() {}
 
@@ -87,7 +88,8 @@ public final class AccidentBench {
                   "`diff`", () -> run(cluster, "diff from.snap to.snap", items + " deleted")),
               new Candidate(
                   "`undo --dry-run`",
-                  () -> run(cluster, "undo from.snap to.snap --dry-run", items + " "))));
+                  () ->
+                      run(cluster, "undo from.snap to.snap --dry-run --all", "-" + (items - 1)))));
     }
   }
 
