@@ -34,7 +34,8 @@ public final class Printable {
 
   /** Most texts have only visible ASCII characters. A loop sees that much faster than a pattern. */
   private static boolean isPlain(String text, boolean mayHaveLineBreaks) {
-    for (char character : text.toCharArray()) {
+    for (int i = 0; i < text.length(); i++) {
+      char character = text.charAt(i);
       if ((character < ' ' || character > '~') && !(mayHaveLineBreaks && character == '\n')) {
         return false;
       }
