@@ -21,7 +21,7 @@ public record Schedule(String expression) {
   }
 
   /** Returns the longest time between two runs, or nothing if it can't be calculated. */
-  Optional<Duration> longestInterval() {
+  public Optional<Duration> longestInterval() {
     Matcher rate = RATE.matcher(expression);
     if (rate.matches()) {
       ChronoUnit unit = ChronoUnit.valueOf(rate.group(2).toUpperCase(Locale.ROOT) + "S");

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -26,7 +27,9 @@ public record StackBackup(BackupStack stack) {
       }
       throw new ExplainedException(
           failure.getMessage()
-              + " The backup may still be running, for up to 15 minutes. Before you start another, look for it with 'vault-snapshot list'.",
+              + " The backup may still be running, for up to 15 minutes. Before you start another, look for it with: vault-snapshot list --cluster "
+              + stack.cluster()
+              + AwsLogin.typedOptions(),
           failure);
     }
     if (answer.failed()) {

@@ -85,7 +85,7 @@ public record StackFinder(List<SamConfig> clusters) {
               .formatted(
                   account.region(),
                   cluster.orElse("a cluster"),
-                  all.isEmpty() ? "" : " Its clusters are: " + others));
+                  all.isEmpty() ? "" : " The stacks there back up: " + others));
     }
     if (matching.size() > 1) {
       throw ambiguous(

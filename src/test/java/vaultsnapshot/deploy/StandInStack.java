@@ -43,7 +43,14 @@ final class StandInStack implements AutoCloseable {
       Resources:
         SnapshotFunctionBackup:
           Type: AWS::Events::Rule
-          Properties: {ScheduleExpression: rate(1 hour)}
+          Properties:
+            ScheduleExpression: rate(1 hour)
+            Targets: [{Id: function, Arn: "arn:aws:lambda:eu-central-1:111122223333:function:%2$s"}]
+        AuditFunctionAudit:
+          Type: AWS::Events::Rule
+          Properties:
+            ScheduleExpression: rate(1 day)
+            Targets: [{Id: function, Arn: "arn:aws:lambda:eu-central-1:111122223333:function:%2$s"}]
         TooOldAlarm: %1$s
         FailedEventsAlarm: %1$s
       Outputs:
@@ -51,7 +58,7 @@ final class StandInStack implements AutoCloseable {
         BucketName: {Value: !Ref ExistingBucketName}
       """
           .formatted(
-              "{Type: 'AWS::CloudWatch::Alarm', Properties: {AlarmDescription: Do this., Namespace: None, MetricName: None, Statistic: Maximum, Period: 86400, EvaluationPeriods: 1, ComparisonOperator: GreaterThanThreshold, Threshold: 0, TreatMissingData: ignore}}",
+              "{Type: 'AWS::CloudWatch::Alarm', Properties: {AlarmDescription: Do this., AlarmActions: [!Ref AlarmTopicArn], Namespace: None, MetricName: None, Statistic: Maximum, Period: 86400, EvaluationPeriods: 1, ComparisonOperator: GreaterThanThreshold, Threshold: 0, TreatMissingData: ignore}}",
               FUNCTION);
 
   /** The name of the cluster, the stack and the bucket. */

@@ -153,9 +153,49 @@ final class StatusIT {
 
       stack.cloudWatch.deleteAlarms(
           request -> request.alarmNames(stack.physicalId("FailedEventsAlarm")));
+      stack.events.removeTargets(
+          request -> request.rule(stack.physicalId("SnapshotFunctionBackup")).ids("function"));
+      assertThat(output(cli.run(check), 1)).contains("failed: The schedule starts nothing");
       stack.events.deleteRule(request -> request.name(stack.physicalId("SnapshotFunctionBackup")));
       assertThat(output(cli.run(check), 1))
           .contains("failed: The schedule was deleted", "note: FailedEventsAlarm was deleted");
+    }
+  }
+
+  @Test
+  void changesOutsideCloudFormationAreNamedAtOnce() {
+    try (StandInStack stack = healthy(Map.of())) {
+      stack.events.disableRule(request -> request.name(stack.physicalId("AuditFunctionAudit")));
+      stack.cloudWatch.putMetricAlarm(request ->
+          request
+              .alarmName(stack.physicalId("TooOldAlarm"))
+              .namespace("None")
+              .metricName("None")
+              .statistic("Maximum")
+              .period(86_400)
+              .evaluationPeriods(1)
+              .comparisonOperator("GreaterThanThreshold")
+              .threshold(0.0));
+      assertThat(output(cli.run("status"), 1))
+          .contains("The audit's schedule is switched off", "TooOldAlarm has no action");
+
+      stack.events.putRule(request ->
+          request
+              .name(stack.physicalId("SnapshotFunctionBackup"))
+              .scheduleExpression("rate(7 days)"));
+      assertThat(output(cli.run("check --cluster " + stack.name), 1))
+          .contains("failed: The schedule was changed to rate(7 days)");
+    }
+  }
+
+  @Test
+  void emptySnapshotIsNoBackup() {
+    try (StandInStack stack = new StandInStack(Map.of())) {
+      stack.addSnapshot(now.minus(Duration.ofHours(5)));
+      String key = stack.addSnapshot(now);
+      LocalAws.shared().s3().putObject(put -> put.bucket(stack.name).key(key), RequestBody.empty());
+
+      assertThat(output(cli.run("status"), 1)).contains("overdue, 5 h ago");
     }
   }
 
@@ -203,6 +243,10 @@ final class StatusIT {
 
       String text = output(cli.run("status --since 90d"), 1);
 
+      assertThat(text)
+          .contains(
+              "Audits passed on 1 of 91 days, and failed on 1.",
+              "Restore tests passed on 1 of 91 days, and failed on 1.");
       assertThat(row(text, "backups"))
           .isEqualTo("o".repeat(10) + "XX" + "o".repeat(58) + "??" + "o".repeat(19));
       assertThat(row(text, "audits")).isEqualTo("o" + "?".repeat(9) + "X" + "?".repeat(80));

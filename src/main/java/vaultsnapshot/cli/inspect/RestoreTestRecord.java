@@ -21,7 +21,7 @@ record RestoreTestRecord(CommandContext context, ClusterMetrics metrics) {
         || CatalogConnection.foreignKey(snapshot).isPresent()) {
       throw new InvalidInputException(
           "--record",
-          "needs a snapshot in a cluster's folder in S3. Another file proves nothing about the stored backups");
+          "needs a snapshot in a cluster's folder in S3. A local file or the snapshot of another tool proves nothing about the stored backups");
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       Optional<AwsAccount> ofStack = context.cluster().accountOf(store.settings().bucket());

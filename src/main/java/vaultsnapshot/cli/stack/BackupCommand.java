@@ -67,7 +67,8 @@ public final class BackupCommand implements Callable<Integer> {
       List<String> problems = backup.audit();
       problems.forEach(problem -> context.note("The audit found: " + problem));
       if (problems.isEmpty()) {
-        context.note("The audit passed. The alarms of the new stack end within an hour.");
+        context.note(
+            "The audit passed. If alarms of the new stack are on, they end within an hour.");
       }
     } catch (ExplainedException failure) {
       context.note(

@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
@@ -109,7 +110,7 @@ public final class CheckCommand implements Callable<Integer> {
       }
     }
     if (others > 0) {
-      table.row("passed", others + " more");
+      table.row("passed", Amounts.count(others, "other check"));
     }
     return table.text();
   }

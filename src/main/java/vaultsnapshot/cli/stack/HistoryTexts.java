@@ -7,11 +7,13 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
@@ -45,6 +47,10 @@ final class HistoryTexts {
                   history.maxAgeHours()));
       parts.add(ROW.formatted("", "", DAY_NUMBERS) + "\n" + months(history.days()));
       parts.add(LEGEND);
+      parts.add(
+          summary("Audits", history, Day::audits)
+              + "\n"
+              + summary("Restore tests", history, Day::restoreTests));
       parts.add(gaps(history));
     }
     return String.join("\n\n", parts);
@@ -79,6 +85,16 @@ final class HistoryTexts {
     return signs.toString();
   }
 
+  private static String summary(String title, History history, Function<Day, Result> row) {
+    List<Result> results = history.days().stream().map(row).toList();
+    return "%s passed on %d of %s, and failed on %d."
+        .formatted(
+            title,
+            Collections.frequency(results, Result.GOOD),
+            Amounts.count(results.size(), "day"),
+            Collections.frequency(results, Result.FAILED));
+  }
+
   private static String gaps(History history) {
     if (history.gaps().isEmpty()) {
       return history.hasNoGaps() ? "The backups have no gaps." : "There is no data yet.";
@@ -89,18 +105,18 @@ final class HistoryTexts {
           RecordJson.label(gap.kind()).replace('-', ' '),
           TIME.format(gap.from()),
           TIME.format(gap.to()),
-          StatusTexts.length(Duration.between(gap.from(), gap.to())));
+          Math.ceilDiv(Duration.between(gap.from(), gap.to()).toMinutes(), 60) + " h");
     }
     return table.text();
   }
 
-  static String json(List<History> histories, List<ClusterStatus> unknown, boolean healthy) {
+  static String json(List<History> histories, List<ClusterStatus> unknown, boolean noGaps) {
     List<JsonObject> clusters = new ArrayList<>();
     for (History history : histories) {
       clusters.add(
           Json.of(
               "cluster", history.cluster(),
-              "healthy", history.hasNoGaps(),
+              "noGaps", history.hasNoGaps(),
               "maxAgeHours", new BigDecimal(history.maxAgeHours()),
               "gaps", history.gaps().stream().map(RecordJson::tree).toList(),
               "days", history.days().stream().map(HistoryTexts::json).toList()));
@@ -109,10 +125,10 @@ final class HistoryTexts {
       clusters.add(
           Json.of(
               "cluster", status.cluster(),
-              "healthy", false,
+              "noGaps", false,
               "problems", status.problems().stream().map(RecordJson::tree).toList()));
     }
-    return RecordJson.print(Json.of("healthy", healthy, "clusters", clusters)).strip();
+    return RecordJson.print(Json.of("noGaps", noGaps, "clusters", clusters)).strip();
   }
 
   private static JsonObject json(Day day) {

@@ -6,6 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.SamConfig;
@@ -66,6 +67,13 @@ final class StackOptions {
           sam.file.toString(),
           "has no stack_name in this environment. Check --config-env, or use --stack-name.");
     }
-    return new Choice(BackupStack.require(AwsAccount.of(config), name.get()), Optional.of(config));
+    BackupStack stack = BackupStack.require(AwsAccount.of(config), name.get());
+    Optional<String> variable = context.environment().text("CLUSTER_NAME");
+    if (variable.isPresent() && !variable.get().equals(stack.cluster())) {
+      context.warn(
+          "Warning: This stack backs up %s, and not CLUSTER_NAME. For that cluster, add --cluster %s"
+              .formatted(stack.cluster(), Printable.shellWord(variable.get())));
+    }
+    return new Choice(stack, Optional.of(config));
   }
 }

@@ -94,13 +94,13 @@ public final class StatusCommand implements Callable<Integer> {
                 stack.cluster(), stack.name(), stack.account().region(), failure));
       }
     }
-    boolean healthy =
+    boolean noGaps =
         unknown.isEmpty()
             && !histories.isEmpty()
             && histories.stream().allMatch(History::hasNoGaps);
     if (json) {
-      context.printData(HistoryTexts.json(histories, unknown, healthy));
-      return healthy;
+      context.printData(HistoryTexts.json(histories, unknown, noGaps));
+      return noGaps;
     }
     if (!histories.isEmpty()) {
       context.print(HistoryTexts.calendars(histories));
@@ -109,7 +109,7 @@ public final class StatusCommand implements Callable<Integer> {
       context.printFailure(
           "The history of these clusters is unknown:\n" + StatusTexts.problems(unknown));
     }
-    return healthy;
+    return noGaps;
   }
 
   private StackSearch search() throws IOException {

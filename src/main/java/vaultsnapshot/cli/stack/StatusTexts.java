@@ -62,7 +62,7 @@ final class StatusTexts {
     return health.state().equals(Health.OK) ? ago : health.state() + ", " + ago;
   }
 
-  static String length(Duration time) {
+  private static String length(Duration time) {
     if (time.toHours() < 2) {
       // This machine's clock can be behind AWS's.
       return Math.max(0, time.toMinutes()) + " min";

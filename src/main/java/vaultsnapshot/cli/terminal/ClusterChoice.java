@@ -27,8 +27,12 @@ public final class ClusterChoice {
 
   private final Optional<Path> samConfig;
   private Optional<BackupStack> stack = Optional.empty();
+  private boolean isDecided;
 
-  @Option(names = "--cluster", paramLabel = "NAME", description = "Use the stack of this cluster.")
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "Use this cluster's stack and bucket.")
   private Optional<String> option = Optional.empty();
 
   /**
@@ -63,7 +67,17 @@ public final class ClusterChoice {
           "differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET, or leave out --cluster"
               .formatted(variable.get()));
     }
-    if (stack.isPresent() || given.text(BUCKET).isPresent()) {
+    if (isDecided) {
+      return;
+    }
+    if (given.text(BUCKET).isPresent()) {
+      isDecided = true;
+      // With both variables, people have named the cluster's bucket themselves.
+      if (option.isPresent() && variable.isEmpty()) {
+        context.warn(
+            "Warning: SNAPSHOT_BUCKET is set, so the command uses %s, and doesn't ask the stack of %s for its bucket."
+                .formatted(given.text(BUCKET).orElseThrow(), option.get()));
+      }
       return;
     }
     try {
@@ -79,6 +93,7 @@ public final class ClusterChoice {
               + " To work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.",
           failure);
     }
+    isDecided = true;
     if (stack.isPresent() && option.isEmpty()) {
       context.note(
           "Reading the snapshots of %s, from the stack %s."

@@ -55,7 +55,7 @@ public record LastAudit(
   }
 
   /** Returns in a few words why the audit doesn't trust this snapshot, if it doesn't. */
-  Optional<String> objectionTo(ListedSnapshot listed) {
+  public Optional<String> objectionTo(ListedSnapshot listed) {
     for (Reading reading : snapshots) {
       if (reading.key().equals(listed.name().key())
           && reading.storedAt().equals(listed.storedAt())) {

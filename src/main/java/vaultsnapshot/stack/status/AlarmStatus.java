@@ -19,6 +19,9 @@ import vaultsnapshot.stack.status.Problem.Severity;
 
 /** Finds the alarms of a stack that are on, or that can't alert anybody. */
 record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
+  /** It only shows the state. NewAuditProblemsAlarm sends the mail. */
+  private static final String WITHOUT_MAIL = "AuditProblemsAlarm";
+
   Health read() throws ExplainedException {
     Map<String, String> names = stack.resources("AWS::CloudWatch::Alarm");
     if (names.isEmpty()) {
@@ -44,7 +47,14 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
         states.add(title);
         problems.add(new Problem(severity(title), title + " is on. " + explain(title, alarm)));
       }
-      if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
+      if (alarm.alarmActions().isEmpty() && !title.equals(WITHOUT_MAIL)) {
+        states.add(title + " muted");
+        problems.add(
+            new Problem(
+                Severity.WARNING,
+                "%s has no action, so it alerts no one. Add the stack's SNS topic to the alarm %s again."
+                    .formatted(title, alarm.alarmName())));
+      } else if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
         states.add(title + " muted");
         problems.add(
             new Problem(

@@ -6,12 +6,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.account.AwsLogin;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ReplicaCopy;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Metrics;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.RecordJson;
@@ -44,12 +46,15 @@ final class BucketStatus {
 
   /** As for TooOldAlarm, backups by hand count only until there is a scheduled one. */
   Health lastBackup() throws IOException, InterruptedException {
-    List<ListedSnapshot> snapshots = folder().scheduled();
+    List<ListedSnapshot> snapshots = usable(folder().scheduled());
     boolean scheduleHadTime =
         stack.hasSchedule() && stack.deployedAt().plus(stack.maxAge()).isBefore(now);
     if (snapshots.isEmpty()) {
       return scheduleHadTime
-          ? Health.bad("none", Severity.FAILED, "The bucket has no snapshot. " + findCause())
+          ? Health.bad(
+              "none",
+              Severity.FAILED,
+              "The bucket has no snapshot that can be used. " + findCause())
           : Health.bad(
               NONE_YET, Severity.WARNING, "There is no backup yet. Run: " + backupCommand());
     }
@@ -74,12 +79,23 @@ final class BucketStatus {
         .at(time);
   }
 
+  /** A snapshot that is known to be damaged is no backup. */
+  private List<ListedSnapshot> usable(List<ListedSnapshot> snapshots)
+      throws IOException, InterruptedException {
+    // If the record can't be read, the audit's column says so.
+    Optional<LastAudit> record = Task.unlessRefused(this::audit).flatMap(read -> read);
+    return snapshots.stream()
+        .filter(snapshot -> snapshot.sizeBytes() > 0)
+        .filter(snapshot -> record.flatMap(last -> last.objectionTo(snapshot)).isEmpty())
+        .toList();
+  }
+
   private String findCause() {
     return "Check the schedule. To see why a backup fails, run: " + backupCommand();
   }
 
   private String backupCommand() {
-    return "vault-snapshot backup --cluster " + stack.cluster();
+    return "vault-snapshot backup --cluster " + stack.cluster() + AwsLogin.typedOptions();
   }
 
   Health lastAudit() throws IOException, InterruptedException {
@@ -97,7 +113,7 @@ final class BucketStatus {
       return Health.bad(
           NONE_YET,
           Severity.WARNING,
-          "No audit has finished yet. It runs once a day, and on a new stack also after: "
+          "No audit has finished yet. It runs once a day. On a new stack, this runs it at once: "
               + backupCommand());
     }
     long count = Math.round(last.get().value());

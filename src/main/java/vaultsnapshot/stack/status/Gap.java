@@ -53,6 +53,9 @@ public record Gap(Kind kind, Instant from, Instant to) {
         // After hours without data, the age can show that there was a backup in between.
         if (wasOverdue && !from.isAfter(gaps.getLast().to())) {
           from = gaps.removeLast().from();
+        } else if (!gaps.isEmpty() && from.isBefore(gaps.getLast().to())) {
+          // The check ran later than the full hour, so the calculated time is too early.
+          from = gaps.getLast().to();
         }
         Instant hourEnd = point.time().plus(HOUR);
         gaps.add(new Gap(Kind.NO_BACKUP, from, hourEnd.isAfter(now) ? now : hourEnd));

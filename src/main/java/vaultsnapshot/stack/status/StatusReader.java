@@ -2,20 +2,13 @@ package vaultsnapshot.stack.status;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
-import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
-import software.amazon.awssdk.services.eventbridge.model.DescribeRuleResponse;
-import software.amazon.awssdk.services.eventbridge.model.ResourceNotFoundException;
-import software.amazon.awssdk.services.eventbridge.model.RuleState;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.Schedule;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 
@@ -48,48 +41,12 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
           stack.name(),
           stack.account().region(),
           lastBackup,
-          Health.read(this::schedule),
+          Health.read(new ScheduleStatus(stack)::read),
           Health.read(stored::lastAudit),
           Health.read(stored::copy),
           Health.read(this::restoreTest),
           Health.read(new AlarmStatus(stack, lastBackup, now)::read));
     }
-  }
-
-  /** Reads the rule itself, because people switch it off without CloudFormation. */
-  private Health schedule() throws ExplainedException {
-    if (!stack.hasSchedule()) {
-      return Health.good("your own");
-    }
-    String name = stack.resource("AWS::Events::Rule", "SnapshotFunctionBackup");
-    DescribeRuleResponse rule;
-    try {
-      rule =
-          stack
-              .account()
-              .call(
-                  EventBridgeClient.builder(),
-                  "events:DescribeRule",
-                  events -> events.describeRule(request -> request.name(name)));
-    } catch (ExplainedException failure) {
-      if (failure.getCause() instanceof ResourceNotFoundException) {
-        return Health.bad(
-            "deleted",
-            Severity.FAILED,
-            "The schedule was deleted. Create the EventBridge rule %s again, with the function %s as its target."
-                .formatted(name, stack.function()));
-      }
-      throw failure;
-    }
-    if (rule.state() == RuleState.DISABLED) {
-      return Health.bad(
-          "switched off",
-          Severity.FAILED,
-          "The schedule is switched off. Run: aws events enable-rule %s --name %s"
-              .formatted(stack.account().cliOptions(), Printable.shellWord(name)));
-    }
-    String expression = Objects.requireNonNullElse(rule.scheduleExpression(), "no times");
-    return Health.good(new Schedule(expression).describe());
   }
 
   /** Restore tests are optional, so only a failed one is a problem. */

@@ -1,0 +1,115 @@
+package vaultsnapshot.stack.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
+import software.amazon.awssdk.services.eventbridge.model.DescribeRuleResponse;
+import software.amazon.awssdk.services.eventbridge.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.eventbridge.model.RuleState;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.Schedule;
+import vaultsnapshot.stack.status.Problem.Severity;
+
+/**
+ * Reads the stack's EventBridge rules themselves, because people change them without
+ * CloudFormation.
+ */
+record ScheduleStatus(BackupStack stack) {
+  private static final String RULE = "AWS::Events::Rule";
+  private static final String BACKUP = "SnapshotFunctionBackup";
+
+  /** The audit function's rules by their logical IDs. An old template can lack one. */
+  private static final Map<String, String> OTHERS =
+      new TreeMap<>(
+          Map.of(
+              "AuditFunctionAge",
+              "The age check's schedule",
+              "AuditFunctionAudit",
+              "The audit's schedule"));
+
+  Health read() throws ExplainedException {
+    Health backups =
+        stack.hasSchedule() ? backupRule(stack.resource(RULE, BACKUP)) : Health.good("your own");
+    List<Problem> problems = new ArrayList<>(backups.problems());
+    Map<String, String> names = stack.resources(RULE);
+    for (Map.Entry<String, String> other : OTHERS.entrySet()) {
+      String name = names.get(other.getKey());
+      if (name != null) {
+        problems.addAll(rule(other.getValue(), name, Severity.WARNING).problems());
+      }
+    }
+    return new Health(backups.state(), Optional.empty(), problems);
+  }
+
+  /** If the parameter itself is too slow, {@code check} says so. */
+  private Health backupRule(String name) throws ExplainedException {
+    Health rule = rule("The schedule", name, Severity.FAILED);
+    if (!rule.problems().isEmpty()) {
+      return rule;
+    }
+    Schedule schedule = new Schedule(rule.state());
+    boolean tooSlow =
+        schedule.longestInterval().filter(time -> time.compareTo(stack.maxAge()) > 0).isPresent();
+    if (tooSlow && !schedule.expression().equals(stack.parameter("Schedule"))) {
+      return Health.bad(
+          schedule.describe(),
+          Severity.FAILED,
+          "The schedule was changed to %s, which is slower than MaxAgeHours (%s). Set the EventBridge rule %s back to %s."
+              .formatted(
+                  schedule.expression(),
+                  stack.parameter("MaxAgeHours"),
+                  name,
+                  stack.parameter("Schedule")));
+    }
+    return Health.good(schedule.describe());
+  }
+
+  /** Returns why a rule starts nothing. Otherwise, the state is its expression. */
+  private Health rule(String title, String name, Severity severity) throws ExplainedException {
+    DescribeRuleResponse rule;
+    try {
+      rule =
+          call("events:DescribeRule", events -> events.describeRule(request -> request.name(name)));
+    } catch (ExplainedException failure) {
+      if (failure.getCause() instanceof ResourceNotFoundException) {
+        return Health.bad(
+            "deleted",
+            severity,
+            "%s was deleted. Create the EventBridge rule %s again, as in template.yaml."
+                .formatted(title, name));
+      }
+      throw failure;
+    }
+    if (rule.state() == RuleState.DISABLED) {
+      return Health.bad(
+          "switched off",
+          severity,
+          "%s is switched off. Run: aws events enable-rule %s --name %s"
+              .formatted(title, stack.account().cliOptions(), Printable.shellWord(name)));
+    }
+    if (call(
+            "events:ListTargetsByRule",
+            events -> events.listTargetsByRule(request -> request.rule(name)))
+        .targets()
+        .isEmpty()) {
+      return Health.bad(
+          "no target",
+          severity,
+          "%s starts nothing. Add the function as a target of the EventBridge rule %s again, as in template.yaml."
+              .formatted(title, name));
+    }
+    return Health.good(Objects.requireNonNullElse(rule.scheduleExpression(), "no times"));
+  }
+
+  private <T> T call(String action, Function<EventBridgeClient, T> request)
+      throws ExplainedException {
+    return stack.account().call(EventBridgeClient.builder(), action, request);
+  }
+}
