@@ -22,7 +22,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.recover.online.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.Selection;

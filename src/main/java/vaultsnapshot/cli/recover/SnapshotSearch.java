@@ -13,7 +13,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.discovery.SealStatus;
-import vaultsnapshot.recovery.recover.online.KvAdvice;
+import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;

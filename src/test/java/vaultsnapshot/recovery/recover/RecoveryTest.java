@@ -167,7 +167,7 @@ final class RecoveryTest {
         false,
         new OnlinePlan(
             List.of(), List.of(), List.of(), Map.of(), List.of(), List.of(), List.of(source)),
-        PauseContent.ofEngines(List.of()),
+        new PauseContent(List.of(), Map.of(), List.of(), List.of()),
         Map.of(),
         Map.of());
   }

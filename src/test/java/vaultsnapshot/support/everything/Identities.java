@@ -1,7 +1,7 @@
 package vaultsnapshot.support.everything;
 
 /** Entities, groups, the OIDC provider, and multi-factor authentication. */
-final class Identities {
+public final class Identities {
   private final ClusterData data;
 
   private Identities(ClusterData data) {

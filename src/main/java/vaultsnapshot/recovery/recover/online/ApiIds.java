@@ -9,6 +9,8 @@ import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.LiveEngines;
 import vaultsnapshot.recovery.recover.references.ClusterIds;
 import vaultsnapshot.recovery.recover.references.IdOwner;
 import vaultsnapshot.recovery.snapshot.Engine;

@@ -3,6 +3,12 @@ package vaultsnapshot.recovery.recover.online;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.recovery.recover.online.identity.Identities;
+import vaultsnapshot.recovery.recover.online.item.ApiItems;
+import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
+import vaultsnapshot.recovery.recover.online.kv.KvItems;
+import vaultsnapshot.recovery.recover.online.pki.PkiItems;
+import vaultsnapshot.recovery.recover.online.system.SystemItems;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 

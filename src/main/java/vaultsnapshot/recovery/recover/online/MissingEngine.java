@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 

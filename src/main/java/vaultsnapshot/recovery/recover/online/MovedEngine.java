@@ -6,6 +6,8 @@ import java.util.List;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.LiveEngines;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;

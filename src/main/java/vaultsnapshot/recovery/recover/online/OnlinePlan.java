@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.recover.online;
 
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 
 /**

@@ -20,9 +20,6 @@ public record PauseContent(
     Map<String, String> movedAside,
     List<MergedItem> items,
     List<RecordChange> alongside) {
-  public static PauseContent ofEngines(List<Engine> engines) {
-    return new PauseContent(engines, Map.of(), List.of(), List.of());
-  }
 
   public boolean isEmpty() {
     return engines.isEmpty() && items.isEmpty();

@@ -234,7 +234,7 @@ final class PausedRestoreTest {
             cluster.target(),
             () -> new PresentCluster.Fresh(present, downloadTime)),
         older,
-        PauseContent.ofEngines(List.of(gone)));
+        new PauseContent(List.of(gone), Map.of(), List.of(), List.of()));
   }
 
   private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {

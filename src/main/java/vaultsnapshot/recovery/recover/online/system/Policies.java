@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.system;
 
 import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
@@ -14,6 +14,10 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.Products;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;

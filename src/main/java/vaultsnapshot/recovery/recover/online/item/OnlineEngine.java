@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import java.io.IOException;
 import java.util.List;
@@ -13,11 +13,11 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 /**
  * An engine of a snapshot, the live engine that gets its items, and which of them the user wants.
  */
-final class OnlineEngine {
-  final RecoveryRequest request;
-  final Engines snapshot;
-  final Engine engine;
-  final LiveEngine live;
+public final class OnlineEngine {
+  public final RecoveryRequest request;
+  public final Engines snapshot;
+  public final Engine engine;
+  public final LiveEngine live;
   private final Selection selection;
   private final Predicate<String> search;
 
@@ -28,7 +28,7 @@ final class OnlineEngine {
    * @param selection has only paths in this engine
    * @param search learns the complete path of each item, and returns whether it is wanted
    */
-  OnlineEngine(
+  public OnlineEngine(
       RecoveryRequest request,
       Engines snapshot,
       Engine engine,
@@ -44,52 +44,52 @@ final class OnlineEngine {
     this.isCopy = selection.paths().stream().anyMatch(WantedPath::isCopy);
   }
 
-  Namespace home() {
+  public Namespace home() {
     return snapshot.home(engine);
   }
 
-  Products products() throws IOException, InterruptedException {
+  public Products products() throws IOException, InterruptedException {
     return new Products(home().isOfOpenBao(), live.api().isOpenBao());
   }
 
   /** Returns the typed paths below the engine. The engine itself is an empty text. */
-  List<String> typedNames() {
+  public List<String> typedNames() {
     return selection.paths().stream()
         .map(path -> path.path().substring(engine.fullPath().length()))
         .toList();
   }
 
   /** Returns whether a typed path is in a folder, or contains it. */
-  boolean touches(String folder) {
+  public boolean touches(String folder) {
     return typedNames().stream()
         .anyMatch(name -> name.startsWith(folder) || folder.startsWith(name));
   }
 
   /** Notes that the snapshot has an item, and returns whether to read it. */
-  boolean wants(String name) {
+  public boolean wants(String name) {
     return search.test(engine.fullPath() + name);
   }
 
   /** Returns whether this run tries to bring an item back, in any way. */
-  boolean selects(String name) {
+  public boolean selects(String name) {
     return request.selection().contains(engine.fullPath() + name);
   }
 
-  boolean excludes(String name) {
+  public boolean excludes(String name) {
     return selection.excludes(engine.fullPath() + name);
   }
 
-  boolean isNamed(String name) {
+  public boolean isNamed(String name) {
     return selection.names(engine.fullPath() + name);
   }
 
   /** Returns whether the items go to another path than their own. */
-  boolean isCopy() {
+  public boolean isCopy() {
     return isCopy;
   }
 
   /** Returns where an item goes, below the live engine. */
-  String targetOf(String name) {
+  public String targetOf(String name) {
     String path = engine.fullPath() + name;
     List<WantedPath> wanted = selection.pathsOf(path);
     if (wanted.isEmpty() || !wanted.getFirst().isCopy()) {
@@ -99,7 +99,7 @@ final class OnlineEngine {
   }
 
   /** Returns an item's path in the snapshot as the user types it. */
-  String show(String name) {
+  public String show(String name) {
     return request.show(engine.fullPath() + name);
   }
 }

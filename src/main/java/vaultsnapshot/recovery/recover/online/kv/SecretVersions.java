@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.kv;
 
 import com.google.gson.JsonObject;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import java.io.IOException;
 import java.util.List;
@@ -8,7 +8,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
-interface ApiItems {
+public interface ApiItems {
   /** Reads those that {@link OnlineEngine#wants}. It must ask that for each item that it finds. */
   void read(Receiver<Item> receiver) throws IOException, InterruptedException;
 

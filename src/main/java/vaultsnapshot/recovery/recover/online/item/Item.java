@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import java.io.IOException;
 import java.util.List;
@@ -14,17 +14,17 @@ import vaultsnapshot.recovery.snapshot.Content;
  * @param inNewEngine its difference to an engine that doesn't exist yet
  * @param suffix tells it from another item with the same path
  */
-record Item(String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {
-  Item(String name, Comparer comparer) {
+public record Item(String name, Comparer comparer, Content<Difference> inNewEngine, String suffix) {
+  public Item(String name, Comparer comparer) {
     this(name, comparer, () -> Difference.MISSING);
   }
 
-  Item(String name, Comparer comparer, Content<Difference> inNewEngine) {
+  public Item(String name, Comparer comparer, Content<Difference> inNewEngine) {
     this(name, comparer, inNewEngine, "");
   }
 
   @FunctionalInterface
-  interface Comparer {
+  public interface Comparer {
     /**
      * Asks the cluster.
      *
@@ -34,7 +34,7 @@ record Item(String name, Comparer comparer, Content<Difference> inNewEngine, Str
   }
 
   /** Returns the item with fields that the snapshot alone shows to be lost. */
-  Item losing(Content<List<String>> fields) {
+  public Item losing(Content<List<String>> fields) {
     return new Item(
         name,
         target -> {

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -44,34 +44,35 @@ public record LiveEngine(DataApi api, String path, JsonObject description, boole
   }
 
   /** Returns its type, such as {@code KV v2} or {@code pki}. */
-  String kind() {
+  public String kind() {
     return Mount.kindOf(description);
   }
 
-  String uuid() {
+  public String uuid() {
     return Json.text(description, "uuid").orElse("");
   }
 
-  boolean isVersioned() {
+  public boolean isVersioned() {
     return kind().equals(Mount.KV_V2);
   }
 
-  Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
+  public Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
     return api.read(path + name);
   }
 
-  JsonObject write(String name, JsonObject body) throws VaultException, InterruptedException {
+  public JsonObject write(String name, JsonObject body)
+      throws VaultException, InterruptedException {
     return api.write(path + name, body);
   }
 
   /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
-  JsonObject readConfig() throws IOException, InterruptedException {
+  public JsonObject readConfig() throws IOException, InterruptedException {
     Task<JsonObject> read = () -> read("config").orElse(Json.of());
     return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
   }
 
   /** Returns whether it accepts the data of an engine. KV v2 accepts that of KV v1 too. */
-  boolean accepts(Mount other) {
+  public boolean accepts(Mount other) {
     return kind().equals(other.kind()) || (isVersioned() && other.kind().equals(Mount.KV_V1));
   }
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.pki;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -14,6 +14,10 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.Products;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.pki;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -13,6 +13,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Step;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.ProductOptions;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.Products;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.snapshot.Mount;

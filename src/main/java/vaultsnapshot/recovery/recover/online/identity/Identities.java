@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.identity;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -17,6 +17,11 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.online.item.ApiItems;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;
@@ -34,7 +39,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
  * Entities and groups, with their aliases and members. The API gives a missing one a new ID, so one
  * that Vault doesn't have under its old ID is found by its name.
  */
-final class Identities implements ApiItems {
+public final class Identities implements ApiItems {
   private static final String NEW_ID =
       "it gets a new ID, so MFA enforcements, OIDC assignments and policies that name the old one no longer apply to it";
   private static final String MEMBERS = "members";
@@ -47,7 +52,7 @@ final class Identities implements ApiItems {
   private final IdentityStore old;
   private final Aliases aliases;
 
-  Identities(OnlineEngine source) throws IOException {
+  public Identities(OnlineEngine source) throws IOException {
     if (source.isCopy()) {
       throw new InvalidInputException("--to", "doesn't work for entities and groups");
     }

@@ -1,13 +1,13 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import com.google.gson.JsonObject;
 import java.util.List;
 import vaultsnapshot.recovery.products.ProductOptions;
 
 /** The product that wrote a snapshot, and that of the live cluster. */
-record Products(boolean fromOpenBao, boolean toOpenBao) {
+public record Products(boolean fromOpenBao, boolean toOpenBao) {
   /** Names the options of a stored entry that the live cluster lacks. */
-  List<String> lostOptions(ProductOptions.Place place, JsonObject stored) {
+  public List<String> lostOptions(ProductOptions.Place place, JsonObject stored) {
     return fromOpenBao == toOpenBao
         ? List.of()
         : ProductOptions.lostIn(toOpenBao, place, stored).stream()

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.system;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -9,6 +9,11 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.recover.online.item.ApiItems;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;
@@ -23,14 +28,14 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
  * uses the quotas, and a restore can lose nodes with old settings of autopilot, so neither may come
  * back in a pause.
  */
-final class SystemItems implements ApiItems {
+public final class SystemItems implements ApiItems {
   private static final String QUOTA_SETTINGS = "quotas/config";
   private static final Pattern RECORDS =
       Pattern.compile("password_policy/.+|quotas/(config|rate-limit/.+)");
 
   private final OnlineEngine source;
 
-  SystemItems(OnlineEngine source) {
+  public SystemItems(OnlineEngine source) {
     this.source = source;
   }
 

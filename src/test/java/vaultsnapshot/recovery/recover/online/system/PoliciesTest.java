@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.Products;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 final class PoliciesTest {

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.system;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -11,6 +11,10 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.LiveEngines;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;
@@ -20,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /** The settings of an engine or login method that {@code vault secrets tune} changes. */
-final class MountSettings {
+public final class MountSettings {
   /** The fields of the mount table that are written, or that the server computes. */
   private static final Set<String> KNOWN =
       Set.of(
@@ -52,7 +56,7 @@ final class MountSettings {
   private MountSettings() {}
 
   /** Returns the item for the path of an engine itself. */
-  static Item ofEngine(Mount stored, LiveEngine live) {
+  public static Item ofEngine(Mount stored, LiveEngine live) {
     return new Item(
         "",
         _ -> {

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -53,7 +53,8 @@ public final class LiveEngines {
   }
 
   /** Returns the engine itself if it is still mounted, and otherwise the one at its old path. */
-  Optional<LiveEngine> findOrSuccessor(Engine engine) throws IOException, InterruptedException {
+  public Optional<LiveEngine> findOrSuccessor(Engine engine)
+      throws IOException, InterruptedException {
     Optional<LiveEngine> itself = find(engine);
     return itself.isPresent() ? itself : atPathOf(engine);
   }
@@ -64,7 +65,7 @@ public final class LiveEngines {
   }
 
   /** Returns whether the token sees all login methods of a namespace. */
-  boolean seesLoginMethods(String namespace) throws IOException, InterruptedException {
+  public boolean seesLoginMethods(String namespace) throws IOException, InterruptedException {
     return !read(namespace, "sys/auth").isEmpty();
   }
 

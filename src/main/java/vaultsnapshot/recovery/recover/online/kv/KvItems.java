@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.kv;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -14,6 +14,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.online.item.ApiItems;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;
@@ -25,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 
 /** The secrets of a KV engine. */
-final class KvItems implements ApiItems, KvSecrets.Choice {
+public final class KvItems implements ApiItems, KvSecrets.Choice {
   private static final String SETTINGS = "config";
 
   private final OnlineEngine source;
@@ -39,7 +43,7 @@ final class KvItems implements ApiItems, KvSecrets.Choice {
   private final Map<String, String> unreadable = new HashMap<>();
   private boolean hasSecretNamedLikeSettings;
 
-  KvItems(OnlineEngine source) throws IOException, InterruptedException {
+  public KvItems(OnlineEngine source) throws IOException, InterruptedException {
     this.source = source;
     this.secrets = new KvSecrets(source.home());
     this.oldSettings = secrets.engineSettings(source.engine.mount());

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.item;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /** An item that is one JSON object in the API, such as a role, a policy or a group of settings. */
-final class JsonItem {
+public final class JsonItem {
   private final JsonObject wanted;
   private final Fields fields;
   private final Set<String> omitted = new HashSet<>();
@@ -29,7 +29,7 @@ final class JsonItem {
    * @param wanted the snapshot's item in the form of the API
    * @param fields must ignore what the server computes
    */
-  JsonItem(JsonObject wanted, Fields fields) {
+  public JsonItem(JsonObject wanted, Fields fields) {
     this.wanted = wanted;
     this.fields = fields;
   }
@@ -37,7 +37,7 @@ final class JsonItem {
   /**
    * Names fields that the API leaves out while they aren't set. It doesn't know other missing ones.
    */
-  JsonItem omitting(Collection<String> names) {
+  public JsonItem omitting(Collection<String> names) {
     omitted.addAll(names);
     return this;
   }
@@ -45,7 +45,7 @@ final class JsonItem {
   /**
    * Returns an item of settings that the engine has from its start, at first with their defaults.
    */
-  Item asSettings(String name, LiveEngine engine) {
+  public Item asSettings(String name, LiveEngine engine) {
     return new Item(
         name,
         target -> {
@@ -60,7 +60,7 @@ final class JsonItem {
   /**
    * @param write gets a body that also switches off what only the live item has
    */
-  LiveComparison compare(
+  public LiveComparison compare(
       Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
     if (live.isEmpty()) {
       return new LiveComparison(
@@ -74,7 +74,7 @@ final class JsonItem {
         () -> write.accept(withResets(live.get())));
   }
 
-  Difference differenceTo(JsonObject live, State whenDifferent) {
+  public Difference differenceTo(JsonObject live, State whenDifferent) {
     JsonObject known = knownTo(live);
     List<String> steps = fields.between(live, known).stream().map(FieldChange::asStep).toList();
     List<JsonElement> replaced =
@@ -85,7 +85,7 @@ final class JsonItem {
   }
 
   /** Returns only the fields that differ, for an API that keeps the others. */
-  JsonObject changesTo(JsonObject live) {
+  public JsonObject changesTo(JsonObject live) {
     JsonObject body = new JsonObject();
     for (String name : fields.differing(live, knownTo(live))) {
       JsonElement value = fields.valueOf(wanted, name);

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.online;
+package vaultsnapshot.recovery.recover.online.pki;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -12,13 +12,19 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.online.item.ApiItems;
+import vaultsnapshot.recovery.recover.online.item.Item;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
+import vaultsnapshot.recovery.recover.online.item.Products;
 import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.recover.plan.PkiAddresses;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
 /** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
-final class PkiItems implements ApiItems {
+public final class PkiItems implements ApiItems {
   private static final Pattern RECORDS =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 
@@ -53,7 +59,7 @@ final class PkiItems implements ApiItems {
     this.roles = new PkiRoles(live, products, authorities);
   }
 
-  static PkiItems of(OnlineEngine source) throws IOException, InterruptedException {
+  public static PkiItems of(OnlineEngine source) throws IOException, InterruptedException {
     String typed = source.typedNames().getFirst();
     if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
       throw new ExplainedException(
