@@ -178,7 +178,9 @@ final class RecoverWholeIT {
 
     assertThat(recover()).isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.out()).contains("The pause has ended.");
+    assertThat(cli.out())
+        .containsPattern("errors for about \\d+ s\\.")
+        .containsPattern("The pause has ended\\. It lasted \\d+ s\\.");
   }
 
   /** Vault writes this setting after it has asked the slow provider. */
