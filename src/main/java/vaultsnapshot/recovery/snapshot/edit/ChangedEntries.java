@@ -6,18 +6,20 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** The entries of a snapshot with some changes. All others stay encrypted as they are. */
 final class ChangedEntries implements RewrittenArchive.Entries {
   private final OpenSnapshot snapshot;
-  private final Set<String> removed = new HashSet<>();
+
+  /** Keys and folders. None is inside another, so the nearest one before a key decides about it. */
+  private final NavigableSet<String> removed = new TreeSet<>();
 
   /** New entries by their keys or folders, in the order of the archive. */
   private final TreeMap<byte[], RewrittenArchive.Entries> added =
@@ -32,6 +34,13 @@ final class ChangedEntries implements RewrittenArchive.Entries {
 
   /** Removes an entry of the snapshot, or a folder if the key ends with a slash. */
   void remove(String key) {
+    if (isRemoved(key)) {
+      return;
+    }
+    if (key.endsWith("/")) {
+      // In Unicode, the digit 0 follows the slash.
+      removed.subSet(key, key.substring(0, key.length() - 1) + "0").clear();
+    }
     removed.add(key);
   }
 
@@ -66,12 +75,8 @@ final class ChangedEntries implements RewrittenArchive.Entries {
 
   /** Returns whether the snapshot's entry is removed or replaced. */
   boolean isRemoved(String key) {
-    for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', slash + 1)) {
-      if (removed.contains(key.substring(0, slash + 1))) {
-        return true;
-      }
-    }
-    return removed.contains(key);
+    String before = removed.floor(key);
+    return before != null && (before.endsWith("/") ? key.startsWith(before) : key.equals(before));
   }
 
   @Override
@@ -80,20 +85,17 @@ final class ChangedEntries implements RewrittenArchive.Entries {
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
         String key = reader.key();
-        moveTo(out, pending.headMap(key.getBytes(StandardCharsets.UTF_8)));
+        byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        while (!pending.isEmpty() && Arrays.compareUnsigned(pending.firstKey(), keyBytes) < 0) {
+          pending.pollFirstEntry().getValue().writeTo(out);
+        }
         if (!isRemoved(key)) {
           RewrittenArchive.writeEntry(out, reader.entry());
         }
       }
     }
-    moveTo(out, pending);
-  }
-
-  private static void moveTo(OutputStream out, Map<byte[], RewrittenArchive.Entries> entries)
-      throws IOException {
-    for (RewrittenArchive.Entries next : entries.values()) {
-      next.writeTo(out);
+    for (RewrittenArchive.Entries last : pending.values()) {
+      last.writeTo(out);
     }
-    entries.clear();
   }
 }
