@@ -105,8 +105,13 @@ public record Commands(CommandContext context) implements Callable<Integer> {
 
   /** Runs the command that the arguments name and returns its exit code. */
   public int run(String... arguments) {
-    CommandContext guarded = context.hiding(new TypedSecrets(List.of(arguments)));
-    return new Commands(guarded).commandLine().execute(arguments);
+    TypedSecrets secrets = new TypedSecrets(List.of(arguments));
+    int exitCode = new Commands(context.hiding(secrets)).commandLine().execute(arguments);
+    if (exitCode != ExitCode.SUCCESS && !secrets.isEmpty()) {
+      context.warn(
+          "Warning: An argument looks like a token or a key. If it is one, remove it from your shell's history. Commands ask for keys when they need them, and take the token from 'vault login' or VAULT_TOKEN.");
+    }
+    return exitCode;
   }
 
   /** Prints the help, because no subcommand was given. */
@@ -150,12 +155,15 @@ public record Commands(CommandContext context) implements Callable<Integer> {
             .addSubcommand(completion);
     AwsOptions aws = new AwsOptions();
     addAwsOptions(root, aws);
-    Overview.addTo(root);
+    // As with the AWS CLI, they can also stand before the command.
+    AwsOptions leading = new AwsOptions();
+    root.addMixin("aws", leading);
+    Overview.addTo(root, context.layouts().out());
     return root.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8))
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
         .registerConverter(Instant.class, new TimeConverter(context.clock()))
-        .setExecutionStrategy(arguments -> execute(arguments, aws))
+        .setExecutionStrategy(arguments -> execute(arguments, aws.or(leading)))
         .setParameterExceptionHandler(this::reportUsageError)
         .setExecutionExceptionHandler((failure, _, _) -> reportFailure(failure));
   }

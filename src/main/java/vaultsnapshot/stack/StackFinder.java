@@ -85,7 +85,9 @@ public record StackFinder(List<SamConfig> clusters) {
               .formatted(
                   account.region(),
                   cluster.orElse("a cluster"),
-                  all.isEmpty() ? "" : " The stacks there back up: " + others));
+                  all.isEmpty()
+                      ? " Without a stack, 'vault-snapshot snapshot' takes a backup from this machine."
+                      : " The stacks there back up: " + others));
     }
     if (matching.size() > 1) {
       throw ambiguous(

@@ -104,6 +104,9 @@ final class AwsLoginIT {
     assertThat(signedBy(keys + "AWS_PROFILE=one", "list --profile two"))
         .containsOnly("TWO eu-west-2 s3");
 
+    assertThat(signedBy(keys, "--profile two --region us-east-1 list"))
+        .containsOnly("TWO us-east-1 s3");
+
     Files.writeString(
         folder.resolve("samconfig.toml"),
         """

@@ -91,15 +91,17 @@ final class CommandsTest {
         "check --cluster a --stack-name b|can't be used with",
         "backup --label No_Label|--label: got 'No_Label'",
         "backup --config-file missing.toml|can't be read",
-        "status --since week|Use 12h, 90d",
+        "status --since week|12h, 90d",
         "status --since 500d|CloudWatch keeps no older metrics",
         "status --since 2999-01-01|must be within",
         "kv get a --cluster a/b|--cluster needs a cluster's name",
         "open --record newest|write the command after --",
         "open --record pom.xml -- true|needs a snapshot in a cluster's folder",
         "list --since yesterday|a UTC date or time",
-        "list --limit many|is not an int",
-        "kv get a --format x|expected one of [table, json]",
+        "list --limit many|--limit: needs a whole number.",
+        "--region EU/1 list|--region: needs a Region's name",
+        "verify --decrypt hvs.CAESIx7Qk9LmNp2RsT4uVwx7Qk9|remove it from your shell's history",
+        "kv get a --format x|--format: needs one of: table, json.",
         "list --limit 0|--limit: got 0. Use 1 or more",
         "lsit|Did you mean list?",
         "kv gte secret/a|Did you mean get?",
@@ -117,7 +119,7 @@ final class CommandsTest {
         "list -psesame|Argument 2 is an unknown option",
         "list --limit 3 sesame|Argument 4 is one too many for 'list'",
         "list --region EU/1|--region: needs a Region's name",
-        "completion fish|expected one of [bash, zsh]",
+        "completion fish|SHELL: needs one of: bash, zsh.",
         "restore latest --snapshot other|names another snapshot",
         "restore --snapshot latest|VAULT_TOKEN",
         "open --snapshot latest -- no-such-program|isn't a program on your PATH",
@@ -125,7 +127,7 @@ final class CommandsTest {
         "spare-key pom.xml|name a file for the spare key",
         "verify latest|Settings: SNAPSHOT_BUCKET",
         "verify --since 12h|SNAPSHOT_BUCKET",
-        "list --since 3m|Use 12h, 90d",
+        "list --since 3y|12h, 90d",
         "raft peers|VAULT_ADDR",
         "diff|Name one or two snapshots, or add --since",
         "diff newest --since 2026-11-22|can't be used together",
@@ -201,7 +203,12 @@ final class CommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"12h, 2026-11-24T07:00:00Z", "90d, 2026-08-26T19:00:00Z", "2w, 2026-11-10T19:00:00Z"})
+  @CsvSource({
+    "30m, 2026-11-24T18:30:00Z",
+    "12h, 2026-11-24T07:00:00Z",
+    "90d, 2026-08-26T19:00:00Z",
+    "2w, 2026-11-10T19:00:00Z"
+  })
   void sinceCountsBackFromNow(String text, Instant time) {
     assertThat(new TimeConverter(() -> now).convert(text)).isEqualTo(time);
     assertThat(TimeConverter.endOf(text)).as("no snapshot is chosen by it").isEmpty();

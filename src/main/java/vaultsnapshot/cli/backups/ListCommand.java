@@ -5,12 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.catalog.EarlyDeletions;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -26,6 +28,8 @@ import vaultsnapshot.core.text.Amounts;
     name = "list",
     mixinStandardHelpOptions = true,
     header = "List the snapshots in S3, newest first.",
+    description =
+        "'verified' means that the backup has checked the snapshot, and that no damage is known. To read a snapshot again now, use 'verify'.",
     footer = {"  vault-snapshot list", "  vault-snapshot list --since 7d --cluster production"})
 public final class ListCommand implements Callable<Integer> {
   private final CommandContext context;
@@ -87,23 +91,49 @@ public final class ListCommand implements Callable<Integer> {
   }
 
   private String text(SnapshotPage page) {
-    // Scripts compute with this column.
-    boolean exact = context.layouts().out().isPlain();
+    Layout layout = context.layouts().out();
+    String table = layout.isPlain() ? forScripts(page) : forTerminal(page, SnapshotPage.Entry::key);
+    if (!layout.isPlain() && table.lines().anyMatch(line -> line.length() > layout.width())) {
+      // All commands take this name too.
+      table = forTerminal(page, entry -> entry.key().replaceAll("^.*/|\\.snap$", ""));
+    }
+    String more = page.next().map(". For the next page, add --from "::concat).orElse("");
+    return "%s\n%s of %s%s".formatted(table, page.entries().size(), page.total(), more);
+  }
+
+  /** Scripts read these columns by their position, and compute with the bytes. */
+  private static String forScripts(SnapshotPage page) {
     TextTable table =
-        new TextTable(2, 3)
-            .row("TIME", "KEPT UNTIL", exact ? "BYTES" : "SIZE", "INDEX", "STATE", "KEY");
+        new TextTable(2, 3).row("TIME", "KEPT UNTIL", "BYTES", "INDEX", "STATE", "KEY");
     for (SnapshotPage.Entry entry : page.entries()) {
-      Optional<String> lastDay =
-          entry.keptUntil().map(end -> end.toString().replaceFirst("T.*", ""));
       table.row(
           entry.takenAt().toString(),
-          lastDay.or(entry::retention).orElse("newest"),
-          exact ? Long.toString(entry.sizeBytes()) : Amounts.size(entry.sizeBytes()),
+          keptUntil(entry).orElse("newest"),
+          Long.toString(entry.sizeBytes()),
           entry.raftIndex().map(index -> Long.toString(index)).orElse("?"),
           entry.unverifiedReason().orElse("verified"),
           entry.key());
     }
-    String more = page.next().map(". For the next page, add --from "::concat).orElse("");
-    return "%s\n%s of %s%s".formatted(table.text(), page.entries().size(), page.total(), more);
+    return table.text();
+  }
+
+  private static String forTerminal(SnapshotPage page, Function<SnapshotPage.Entry, String> name) {
+    TextTable table = new TextTable(2).row("TIME", "KEPT UNTIL", "SIZE", "STATE", "KEY");
+    for (SnapshotPage.Entry entry : page.entries()) {
+      table.row(
+          entry.takenAt().toString(),
+          keptUntil(entry).orElse("no end yet"),
+          Amounts.size(entry.sizeBytes()),
+          entry.unverifiedReason().orElse("verified"),
+          name.apply(entry));
+    }
+    return table.text();
+  }
+
+  private static Optional<String> keptUntil(SnapshotPage.Entry entry) {
+    return entry
+        .keptUntil()
+        .map(end -> end.toString().replaceFirst("T.*", ""))
+        .or(entry::retention);
   }
 }

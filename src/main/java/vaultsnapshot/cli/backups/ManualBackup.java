@@ -42,7 +42,9 @@ public final class ManualBackup {
     if (settings.storage().bucket().isEmpty()) {
       environment
           .problems()
-          .add("--cluster NAME", "stores the snapshot in the bucket of this cluster's stack");
+          .add(
+              "Or add --cluster NAME,",
+              "which stores the snapshot in the bucket of that cluster's stack.");
     }
     environment.problems().throwIfAny("Settings");
     Instant deadline = Deadlines.transfer();

@@ -15,11 +15,11 @@ import vaultsnapshot.core.errors.InvalidInputException;
     mixinStandardHelpOptions = true,
     header = "Take a backup from this machine, with your own token.",
     footer = {
-      "  vault-snapshot snapshot --cluster production",
+      "  vault-snapshot snapshot",
       "  vault-snapshot snapshot --cluster production --label before-upgrade"
     },
     description =
-        "The result is on standard output. A terminal also shows the progress and warnings. Without a terminal, the log is on standard error, as JSON.")
+        "You need VAULT_ADDR, a token, and --cluster or SNAPSHOT_BUCKET and CLUSTER_NAME. The result is on standard output. A terminal also shows the progress and warnings. Without a terminal, the log is on standard error, as JSON.")
 public final class SnapshotCommand implements Callable<Integer> {
   private final CommandContext context;
 

@@ -6,10 +6,16 @@ import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.config.Version;
 
 /** The help of {@code vault-snapshot} itself: all commands, by purpose. */
 public final class Overview {
+  private static final int WIDTH = 80;
+
+  /** Picocli accepts no less. */
+  private static final int MIN_WIDTH = 55;
+
   private record Group(String purpose, List<String> commands) {}
 
   private static final List<Group> GROUPS =
@@ -23,10 +29,12 @@ public final class Overview {
   private Overview() {}
 
   /** Gives all commands their help. */
-  public static void addTo(CommandLine root) {
+  public static void addTo(CommandLine root, Layout layout) {
+    root.setUsageHelpWidth(layout.isPlain() ? WIDTH : Math.clamp(layout.width(), MIN_WIDTH, WIDTH));
     style(root);
     root.getCommandSpec().usageMessage().descriptionHeading("").commandListHeading("%n");
-    root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> list(root));
+    root.getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(list(root)));
   }
 
   private static void style(CommandLine command) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -25,7 +26,6 @@ public record WrongArguments(List<String> arguments, ParameterException failure)
   private static final Map<String, String> OTHER_NAMES =
       Map.of(
           "ls", "list",
-          "snapshots", "list",
           "save", "backup",
           "init", "setup",
           "health", "status",
@@ -148,6 +148,18 @@ public record WrongArguments(List<String> arguments, ParameterException failure)
   private String withoutValues() {
     String message = Optional.ofNullable(failure.getMessage()).orElse("Wrong arguments.");
     String value = Optional.ofNullable(failure.getValue()).orElse("");
+    ArgSpec place = failure.getArgSpec();
+    if (place != null && !value.isEmpty()) {
+      String name = place instanceof OptionSpec option ? option.longestName() : place.paramLabel();
+      Class<?> type = place.auxiliaryTypes()[0];
+      if (type.isEnum()) {
+        return "%s: needs one of: %s."
+            .formatted(name, String.join(", ", place.completionCandidates()));
+      }
+      if (type == int.class || type == Long.class) {
+        return name + ": needs a whole number.";
+      }
+    }
     return value.isEmpty()
         ? message
         : message.replaceAll("(?<!\\w)" + Pattern.quote(value) + "(?!\\w)", "...");

@@ -13,6 +13,14 @@ public final class AwsOptions {
   @Option(names = "--region", paramLabel = "NAME", description = "Use this AWS Region.")
   private Optional<String> region = Optional.empty();
 
+  /** Returns these options, and the others where these are missing. */
+  public AwsOptions or(AwsOptions others) {
+    AwsOptions both = new AwsOptions();
+    both.profile = profile.or(() -> others.profile);
+    both.region = region.or(() -> others.region);
+    return both;
+  }
+
   /** Lets all requests to AWS use them. */
   public void apply() throws InvalidInputException {
     if (region.isPresent() && !region.get().matches("[a-z0-9][a-z0-9-]{0,39}")) {

@@ -44,7 +44,7 @@ record PreparedRun(
   }
 
   /** Writes the plan, and says what didn't come back. Returns whether everything did, and works. */
-  boolean write(PauseStep step) throws IOException, InterruptedException {
+  boolean write(PauseStep step, FolderCounts folders) throws IOException, InterruptedException {
     // The pause comes first, because aliases need their login methods, and the pause needs the rate
     // limits as they were in the plan.
     boolean complete = pause.isEmpty() || step.run(access.logIn(), pause.get(), plan);
@@ -62,7 +62,7 @@ record PreparedRun(
     if (result.interrupted()) {
       throw new InterruptedException("Interrupted. " + RecoverTexts.rest(plan, result));
     }
-    access.context().print(RecoverTexts.result(plan, result));
+    access.context().print(RecoverTexts.result(plan, result, folders));
     return reportFailures(result.failures(), RecoverTexts.rest(plan, result)) && complete;
   }
 

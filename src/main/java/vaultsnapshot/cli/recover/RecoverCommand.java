@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
       "  vault-snapshot recover auth/approle/role/web --overwrite"
     },
     description =
-        "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys. --whole needs today's keys. See docs/recover.md.")
+        "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys.  See docs/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -49,7 +49,8 @@ public final class RecoverCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PATH",
       arity = "0..*",
-      description = "An item, a folder or an engine, as 'diff' prints it.")
+      description =
+          "A secret, role or key, as 'diff' prints it. A folder or an engine ends with a slash.")
   private List<String> paths = List.of();
 
   @Option(
@@ -83,13 +84,21 @@ public final class RecoverCommand implements Callable<Integer> {
       description = "Recover this version instead of the newest.")
   private Optional<Long> version = Optional.empty();
 
-  @Option(names = "--overwrite", description = "Also replace values that Vault would lose.")
+  @Option(
+      names = "--overwrite",
+      description = "Also replace items that exist, but differ from the snapshot.")
   private boolean overwrite;
 
-  @Option(names = "--whole", description = "Recover all of a disabled engine, with a pause.")
+  @Option(
+      names = "--whole",
+      description =
+          "Recover all of a disabled engine. Vault's clients then briefly get errors. Asks for today's unseal keys.")
   private boolean whole;
 
-  @Option(names = "--exact", description = "Pause the clients if that keeps old IDs.")
+  @Option(
+      names = "--exact",
+      description =
+          "Give entities, groups and CAs their old IDs. Vault's clients then briefly get errors.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

@@ -105,6 +105,6 @@ record RecoverDialog(
     if (run.pause().isPresent()) {
       pauseStep.confirm(run.pause().get().target(), "pause this cluster");
     }
-    return new Outcome(plan.absent(), run.write(pauseStep), false);
+    return new Outcome(plan.absent(), run.write(pauseStep, options.folders(context())), false);
   }
 }

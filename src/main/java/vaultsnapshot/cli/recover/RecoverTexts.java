@@ -47,7 +47,7 @@ final class RecoverTexts {
     plan.pause()
         .engines()
         .forEach(engine -> missing.remove(plan.request().show(engine.fullPath())));
-    StringBuilder text = new StringBuilder(engines(plan));
+    StringBuilder text = new StringBuilder(engines(plan, folders));
     text.append(missing(missing, plan.paused(), folders))
         .append(list("Different, and will be replaced", plan.items(Action.REPLACE), plan.paused()))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
@@ -58,14 +58,15 @@ final class RecoverTexts {
       text.append("\nNothing was changed.");
       if (plan.decisions().values().stream()
           .allMatch(decision -> decision.action() == Action.EXPIRES)) {
-        text.append(" For older values, choose an earlier snapshot with --snapshot.");
+        text.append(
+            " If something is missing or wrong, it was already so in this snapshot. Choose an earlier snapshot with --snapshot. 'vault-snapshot diff --since 7d' shows when it was lost.");
       }
     }
     return text.toString();
   }
 
   /** Returns whole lines about the engines that get items through the API. */
-  static String engines(RecoveryPlan plan) {
+  static String engines(RecoveryPlan plan, FolderCounts folders) {
     StringBuilder text = new StringBuilder();
     for (MissingEngine engine : plan.online().missingEngines()) {
       text.append(
@@ -77,7 +78,7 @@ final class RecoverTexts {
           "%s is another engine than in the snapshot. Your token sees the old one nowhere, so this one gets its items.\n"
               .formatted(Printable.line(path)));
     }
-    return text + leftOut(plan);
+    return text + leftOut(plan, folders);
   }
 
   /** Returns whole lines about what comes back in the pause. */
@@ -151,14 +152,14 @@ final class RecoverTexts {
   }
 
   /** The last lines repeat what still differs. */
-  static String result(RecoveryPlan plan, RecoveryResult result) {
+  static String result(RecoveryPlan plan, RecoveryResult result, FolderCounts folders) {
     String earlier =
         "If something was lost before this snapshot was taken, choose an earlier one with --snapshot.";
     return "Recovered %s.\n%s%s%s"
         .formatted(
             (plan.needsPause() && plan.writes().size() > 1 ? "the other " : "")
                 + count(plan, result),
-            leftOut(plan),
+            leftOut(plan, folders),
             unchanged(plan, result.expiring()) + lost(result.lostFields()),
             plan.hasFolder() && !plan.request().may(RecoveryRequest.Permission.PREFER_ORIGINALS)
                 ? earlier
@@ -224,7 +225,7 @@ final class RecoverTexts {
   }
 
   private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
-    return list("Different. To replace them, add --overwrite", plan.items(Action.KEEP), Set.of())
+    return list("Different, and kept unless you add --overwrite", plan.items(Action.KEEP), Set.of())
         + list("The same, but Vault will delete them", expiring, Set.of());
   }
 
@@ -238,7 +239,7 @@ final class RecoverTexts {
     return text.toString();
   }
 
-  private static String leftOut(RecoveryPlan plan) {
+  private static String leftOut(RecoveryPlan plan, FolderCounts folders) {
     StringBuilder text = new StringBuilder();
     plan.online()
         .losses()
@@ -257,7 +258,11 @@ final class RecoverTexts {
     if (!deleted.isEmpty()) {
       text.append(
           "Skipped, because they were already deleted in the snapshot. To recover one, type its path:\n");
-      deleted.forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
+      FolderCounts.Summary summary = folders.summarize(deleted);
+      deleted.stream()
+          .filter(path -> !summary.replaced().contains(path))
+          .forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
+      text.append(summary.lines());
     }
     return text.toString();
   }

@@ -77,7 +77,7 @@ record UndoDialog(ClusterAccess access, PauseStep pause, PlanOptions options) {
     pause.confirm(
         target,
         run.pause().isPresent() ? "undo this and pause the cluster" : "undo this in the cluster");
-    boolean complete = run.write(pause);
+    boolean complete = run.write(pause, options.folders(context));
     plan.absent().values().forEach(context::note);
     context.print("Comparing the cluster with the first snapshot.");
     UndoResult result;

@@ -88,7 +88,7 @@ record UndoTexts(Undo undo, Instant from, Instant to) {
             + section(
                 "A later snapshot has newer data of these. Undo them from there, and exclude them here",
                 newer)
-            + RecoverTexts.engines(plan)
+            + RecoverTexts.engines(plan, folders)
             + RecoverTexts.wholeEngineWarnings(plan)
             + (plan.same() == 0 ? "" : "Already as before: %d\n".formatted(plan.same())))
         .strip();

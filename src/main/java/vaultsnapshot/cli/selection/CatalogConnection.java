@@ -158,7 +158,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     if (settings.bucket().isEmpty()) {
       environment
           .problems()
-          .add("--cluster NAME", "finds the bucket without variables, by the cluster's stack");
+          .add("Or add --cluster NAME,", "which finds the bucket by the cluster's stack.");
     }
     environment.problems().throwIfAny("Settings");
     return new CatalogConnection(settings, connect(context, settings));
@@ -185,7 +185,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
 
   /** Returns the message for a search without results. */
   public String notFound() throws InterruptedException {
-    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one. If snapshots were deleted, 'list' names those that can be brought back. %s"
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one.  %s"
         .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
   }
 
@@ -227,7 +227,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         "Unknown snapshot '" + text + "'",
         Files.isDirectory(Path.of(text))
             ? "it is a folder. Name the file in it"
-            : "it is neither a file nor a snapshot's name, key or address. Use for example 20261122T020000Z, prod/20261122T020000Z.snap or s3://bucket/prod/20261122T020000Z.snap. A snapshot of another tool needs its whole address");
+            : "it is neither a file nor a snapshot's name, key or address. Type 'newest', a UTC date or time such as 2026-11-22T14:00Z, or a key that 'vault-snapshot list' shows. A snapshot of another tool needs its whole s3:// address.");
   }
 
   @Override

@@ -13,7 +13,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class SnapshotSelector {
   /** The help of the argument. */
   public static final String DESCRIPTION =
-      "Use 'newest' or 'latest', a file, a snapshot's key, or a UTC date or time. 2026-11-22 or 2026-11-22T14:00:00Z selects the last one up to then, without the backups that 'restore' takes.";
+      "Type 'newest' or 'latest', a file, or a key that 'list' shows. A UTC date or time (2026-11-22T14:00Z) selects the last snapshot up to then.";
 
   public static final String NEWEST = "newest";
 
@@ -43,7 +43,9 @@ public final class SnapshotSelector {
     Optional<SnapshotName> newest =
         new NewestSnapshot(store.catalog(), context::note).find(until.get());
     if (newest.isEmpty()) {
-      throw new ExplainedException(store.notFound());
+      throw new ExplainedException(
+          store.notFound()
+              + "\nIf snapshots were deleted, 'vault-snapshot list' names those that can be brought back.");
     }
     return newest.get();
   }

@@ -18,10 +18,10 @@ import picocli.CommandLine.TypeConversionException;
 public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
   /** The forms, for the help of an option. */
   public static final String FORMS =
-      "12h, 90d, 2w, or a UTC date or time such as 2026-11-22 or 2026-11-22T02:00Z.";
+      "30m, 12h, 90d, 2w, or a UTC date or time such as 2026-11-22 or 2026-11-22T02:00Z.";
 
-  /** There is no m, which means minutes for Vault and months for restic. */
-  private static final Pattern AGO = Pattern.compile("(\\d{1,6})([hdw])");
+  /** As for Vault, m means minutes. */
+  private static final Pattern AGO = Pattern.compile("(\\d{1,6})([mhdw])");
 
   private static final int DATE_LENGTH = "2026-11-22".length();
 
@@ -46,16 +46,17 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     if (!ago.matches()) {
       return absolute(text);
     }
-    long hours =
+    Duration unit =
         switch (ago.group(2)) {
-          case "h" -> 1;
-          case "d" -> 24;
-          default -> 7 * 24;
+          case "m" -> Duration.ofMinutes(1);
+          case "h" -> Duration.ofHours(1);
+          case "d" -> Duration.ofDays(1);
+          default -> Duration.ofDays(7);
         };
     return clock
         .instant()
         .truncatedTo(ChronoUnit.SECONDS)
-        .minus(Duration.ofHours(hours * Long.parseLong(ago.group(1))));
+        .minus(unit.multipliedBy(Long.parseLong(ago.group(1))));
   }
 
   private static Instant absolute(String text) {

@@ -108,7 +108,7 @@ public record CommandContext(
 
   /** Asks a question, and returns whether the answer is yes. */
   public boolean confirms(String question) throws IOException, InterruptedException {
-    return ask(question + " [y/N]\n", "yes or no").matches("(?i)y|yes");
+    return ask(question + (terminal ? " [y/N] " : " [y/N]\n"), "yes or no").matches("(?i)y|yes");
   }
 
   /** Returns the same context with another standard input. */

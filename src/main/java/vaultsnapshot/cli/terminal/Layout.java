@@ -93,7 +93,7 @@ public record Layout(int width) {
     }
   }
 
-  String wrap(String text) {
+  public String wrap(String text) {
     return isPlain() ? text : LineWrapper.wrap(text, width);
   }
 

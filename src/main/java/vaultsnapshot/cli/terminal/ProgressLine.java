@@ -23,6 +23,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration FILE_INTERVAL = Duration.ofSeconds(30);
   private static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
 
+  private final CommandContext context;
   private final PrintStream err;
   private final boolean terminal;
   private final InstantSource clock;
@@ -32,6 +33,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   private boolean visible;
 
   public ProgressLine(CommandContext context) {
+    this.context = context;
     this.err = context.err();
     this.terminal = context.terminal();
     this.clock = context.clock();
@@ -112,7 +114,12 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             clear();
-            out.write(bytes, offset, length);
+            if (context.layouts().err().isPlain()) {
+              out.write(bytes, offset, length);
+            } else {
+              // The log writes one whole line at a time.
+              context.warn(new String(bytes, offset, length, StandardCharsets.UTF_8).strip());
+            }
           }
         },
         true,

@@ -65,6 +65,10 @@ public final class TypedSecrets {
     return secret.matcher(argument).results().map(MatchResult::group);
   }
 
+  public boolean isEmpty() {
+    return patterns.isEmpty();
+  }
+
   String hideIn(String message) {
     String hidden = message;
     for (Pattern pattern : patterns) {

@@ -10,6 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 
@@ -83,7 +84,7 @@ public record Log(PrintStream out, InstantSource clock, List<LogField> context, 
   private JsonObject failureLine(
       Level level, String message, Throwable failure, LogField... fields) {
     JsonObject line = line(level, message, fields);
-    line.addProperty("error", FailureText.chain(failure));
+    line.addProperty("error", forPeople ? Failures.message(failure) : FailureText.chain(failure));
     return line;
   }
 

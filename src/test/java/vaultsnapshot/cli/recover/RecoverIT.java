@@ -478,6 +478,24 @@ final class RecoverIT {
         .contains("Comes back\r\n  many/gone/ (25 items)", "many/changed/24");
   }
 
+  @Test
+  void listFitsATerminalOfEightyColumns() throws Exception {
+    Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
+    environment.putAll(newBucket("production"));
+    assertThat(commandLine(environment, variables()).run("snapshot").exitCode()).isZero();
+    environment.put("PATH", System.getenv("PATH"));
+
+    String output =
+        new Terminal(folder, environment)
+            .run(
+                "stty cols 80; %s list".formatted(CommandLineProcess.inShell(LocalAws.shared())),
+                _ -> "");
+
+    assertThat(output.lines()).allMatch(line -> line.length() <= 80);
+    String name = output.replaceFirst("(?s).* kB  verified  (\\S+).*", "$1");
+    assertThat(commandLine(environment, Map.of()).run("verify", name).out()).startsWith("good");
+  }
+
   private static String onTerminal(String arguments) throws IOException, InterruptedException {
     Map<String, String> environment = new HashMap<>(variables());
     environment.put("PATH", System.getenv("PATH"));

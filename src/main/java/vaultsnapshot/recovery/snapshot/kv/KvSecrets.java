@@ -280,7 +280,7 @@ public record KvSecrets(Namespace namespace) {
                 .formatted(path, withoutData));
       }
       String folder = path.endsWith("/") ? path : path + "/";
-      mistakes.put(folder, isFolder(path, folder));
+      mistakes.put(folder, isFolder(path));
     }
     List<String> found = new ArrayList<>();
     listReadable(
@@ -297,13 +297,8 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  private String isFolder(String path, String folder) {
-    return "%s is a folder. List its secrets with 'kv list'. To recover all of them, run: %svault-snapshot recover %s"
-        .formatted(
-            path,
-            namespace.path().isEmpty()
-                ? ""
-                : "VAULT_NAMESPACE=" + Printable.shellWord(namespace.path()) + " ",
-            Printable.shellWord(folder));
+  private String isFolder(String path) {
+    return "%s is a folder. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
+        .formatted(path);
   }
 }

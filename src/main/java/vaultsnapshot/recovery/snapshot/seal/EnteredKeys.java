@@ -87,7 +87,8 @@ public final class EnteredKeys implements AutoCloseable {
     if (!found.isEmpty()) {
       return request.kind() == KeyRequest.Kind.STATIC
           ? "It is a recovery key, which can't open a snapshot. Enter the key in the server's configuration."
-          : "It belongs to a cluster with another number of %ss.".formatted(request.noun());
+          : "A part of it is missing, or it belongs to a cluster with another number of %ss."
+              .formatted(request.noun());
     }
     return decoded.length > MIN_PGP_BYTES
         ? "It is too long. If it is encrypted with PGP, decrypt its base64 form with 'base64 -d | gpg -d'."
