@@ -80,7 +80,10 @@ public final class UndoCommand implements Callable<Integer> {
   private List<String> oldCredentials = List.of();
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();
-  @Mixin private YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
+
+  @Mixin
+  @SuppressWarnings("unused") // Only picocli reads it.
+  private final YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
 
   @Mixin private final PauseStep pause;
 

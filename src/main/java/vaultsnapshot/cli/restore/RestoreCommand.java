@@ -100,7 +100,10 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
-  @Mixin private YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
+  @Mixin
+  @SuppressWarnings("unused") // Only picocli reads it.
+  private final YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
+
   @Mixin private FormerOptions formerOptions = new FormerOptions();
 
   public RestoreCommand(CommandContext context) {

@@ -223,7 +223,7 @@ public final class RestoreTexts {
     The snapshot comes from %s.
       yes  This cluster becomes a copy. It gets no leases, expiring tokens, static roles or audit devices, so that it can't disturb the original.
       no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
-    Does that cluster still run? (y/n):\s\
+    Does that cluster still run? (y/n): \
     """
         .formatted(origin);
   }

@@ -436,7 +436,7 @@ final class RecoverEnginesIT {
     recover(cli, "$(id)/it's/db", file);
     assertThat(cli.err()).contains("undelete -versions=1 $'$(id)/it\\x27s/db'");
     recover(cli, "$(id)/it's", file);
-    assertThat(cli.err()).contains("is a folder", "vault-snapshot recover $'$(id)/it\\x27s/'");
+    assertThat(cli.err()).contains("is a folder", "end the path with a slash");
     api.delete("sys/mounts/$(id)");
     recover(cli, "$(id)/", file, "no");
     assertThat(cli.out()).contains("vault secrets enable -path='$(id)' ");

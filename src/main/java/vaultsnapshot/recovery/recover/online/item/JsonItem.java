@@ -58,6 +58,8 @@ public final class JsonItem {
   }
 
   /**
+   * Compares the item with the one that the server has now.
+   *
    * @param write gets a body that also switches off what only the live item has
    */
   public LiveComparison compare(
