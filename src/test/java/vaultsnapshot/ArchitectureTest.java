@@ -108,7 +108,20 @@ final class ArchitectureTest {
     assertThat(dependencies((from, to) -> LAYERS.indexOf(to) < LAYERS.indexOf(from))).isEmpty();
   }
 
-  /** Describes the dependencies between our packages that match. */
+  /** Rewording a message must not change what the program does. */
+@Test
+void onlyMessagesOfOtherSystemsAreCompared() throws IOException {
+Pattern comparison = Pattern.compile("[mM]essage(\\(\\w*\\))?\\s*\\.(contains|startsWith|endsWith|matches|equals)\\(");
+List<String> comparing = new ArrayList<>();
+try (Stream<Path> files = Files.walk(InstalledTools.projectFolder().resolve("src/main/java"))) {
+for (Path file : files.filter(Files::isRegularFile).toList()) {
+if (comparison.matcher(Files.readString(file)).find()) { comparing.add(file.getFileName().toString().replace(".java", "")); }
+} }
+// AWS and the JDK have no codes for these errors. Failures only looks for a full stop.
+assertThat(comparing).containsExactlyInAnyOrder("BackupStack", "Commands", "ConnectionErrorMapper", "Failures", "MissingAwsCredentials", "S3ErrorMapper", "SecretStore");
+}
+
+/** Describes the dependencies between our packages that match. */
   private static Stream<String> dependencies(BiPredicate<String, String> matches) {
     return CLASSES.stream()
         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
