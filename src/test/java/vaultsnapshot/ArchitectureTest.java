@@ -7,12 +7,18 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.servers.InstalledTools;
 
 final class ArchitectureTest {
   /** The folders, and the folders that each may use. */
@@ -109,19 +115,32 @@ final class ArchitectureTest {
   }
 
   /** Rewording a message must not change what the program does. */
-@Test
-void onlyMessagesOfOtherSystemsAreCompared() throws IOException {
-Pattern comparison = Pattern.compile("[mM]essage(\\(\\w*\\))?\\s*\\.(contains|startsWith|endsWith|matches|equals)\\(");
-List<String> comparing = new ArrayList<>();
-try (Stream<Path> files = Files.walk(InstalledTools.projectFolder().resolve("src/main/java"))) {
-for (Path file : files.filter(Files::isRegularFile).toList()) {
-if (comparison.matcher(Files.readString(file)).find()) { comparing.add(file.getFileName().toString().replace(".java", "")); }
-} }
-// AWS and the JDK have no codes for these errors. Failures only looks for a full stop.
-assertThat(comparing).containsExactlyInAnyOrder("BackupStack", "Commands", "ConnectionErrorMapper", "Failures", "MissingAwsCredentials", "S3ErrorMapper", "SecretStore");
-}
+  @Test
+  void onlyMessagesOfOtherSystemsAreCompared() throws IOException {
+    Pattern comparison =
+        Pattern.compile(
+            "[mM]essage(\\(\\w*\\))?\\s*\\.(contains|startsWith|endsWith|matches|equals)\\(");
+    List<String> comparing = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(InstalledTools.projectFolder().resolve("src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (comparison.matcher(Files.readString(file)).find()) {
+          comparing.add(file.getFileName().toString().replace(".java", ""));
+        }
+      }
+    }
+    // AWS and the JDK have no codes for these errors. Failures only looks for a full stop.
+    assertThat(comparing)
+        .containsExactlyInAnyOrder(
+            "BackupStack",
+            "Commands",
+            "ConnectionErrorMapper",
+            "Failures",
+            "MissingAwsCredentials",
+            "S3ErrorMapper",
+            "SecretStore");
+  }
 
-/** Describes the dependencies between our packages that match. */
+  /** Describes the dependencies between our packages that match. */
   private static Stream<String> dependencies(BiPredicate<String, String> matches) {
     return CLASSES.stream()
         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())

@@ -120,10 +120,9 @@ public final class DiffCommand implements Callable<Integer> {
         SelectedSnapshot other = SnapshotSelector.select(context, second)) {
       context.note("From: " + one.location());
       context.note("To:   " + other.location());
-      try (TemporarySnapshot fromFile = TemporarySnapshot.copy(context, one);
-          TemporarySnapshot toFile = TemporarySnapshot.copy(context, other)) {
-        SealedSnapshot before = fromFile.read();
-        SealedSnapshot after = toFile.read();
+      try (TemporarySnapshot.Pair files = TemporarySnapshot.copyBoth(context, one, other)) {
+        SealedSnapshot before = files.first().read();
+        SealedSnapshot after = files.second().read();
         boolean backwards = before.takenAt().isAfter(after.takenAt());
         try (OpenSnapshot newer = unsealer.unseal(backwards ? before : after);
             OpenSnapshot older = unsealer.unsealOlder(backwards ? after : before, newer)) {

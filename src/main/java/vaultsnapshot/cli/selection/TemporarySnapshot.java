@@ -2,12 +2,16 @@ package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntConsumer;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
@@ -47,11 +51,47 @@ public final class TemporarySnapshot implements AutoCloseable {
   /** Copies and verifies a snapshot. */
   public static TemporarySnapshot copy(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
+    return copy(context, selected, context);
+  }
+
+  /** Two copies, which close together. */
+  public record Pair(TemporarySnapshot first, TemporarySnapshot second) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      try (first) {
+        second.close();
+      }
+    }
+  }
+
+  /** Copies two snapshots at the same time. They share one line of progress, that of the first. */
+  public static Pair copyBoth(
+      CommandContext context, SelectedSnapshot first, SelectedSnapshot second)
+      throws IOException, InterruptedException {
+    Map<Integer, TemporarySnapshot> copies = new ConcurrentSkipListMap<>();
+    try {
+      ParallelCalls.run(calls -> {
+        calls.add(() -> copies.put(0, copy(context, first, context)));
+        calls.add(() -> copies.put(1, copy(context, second, context.withoutNotes())));
+      });
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      for (TemporarySnapshot done : copies.values()) {
+        done.close();
+      }
+      throw failure;
+    }
+    List<TemporarySnapshot> both = List.copyOf(copies.values());
+    return new Pair(both.getFirst(), both.getLast());
+  }
+
+  private static TemporarySnapshot copy(
+      CommandContext context, SelectedSnapshot selected, CommandContext forProgress)
+      throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     try {
       file.requireSpace(selected.sizeBytes());
       UnpackedArchive content =
-          selected.read(context, "Reading", archive -> new UnpackedArchive(archive, file));
+          selected.read(forProgress, "Reading", archive -> new UnpackedArchive(archive, file));
       SealedSnapshot.Source source =
           new SealedSnapshot.Source(selected.location(), selected.storedAt());
       return new TemporarySnapshot(file, content, selected, source, new ProgressLine(context));

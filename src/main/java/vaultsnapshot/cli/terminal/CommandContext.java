@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -129,6 +130,20 @@ public record CommandContext(
         in,
         out,
         new SafeOutput(err, secrets),
+        terminal,
+        clock,
+        cluster,
+        layouts,
+        loginToken);
+  }
+
+  /** Returns the same context, which prints nothing to standard error. */
+  public CommandContext withoutNotes() {
+    return new CommandContext(
+        variables,
+        in,
+        out,
+        new SafeOutput(OutputStream.nullOutputStream()),
         terminal,
         clock,
         cluster,

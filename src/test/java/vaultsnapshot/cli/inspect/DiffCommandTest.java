@@ -2,11 +2,17 @@ package vaultsnapshot.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 
@@ -66,5 +72,20 @@ final class DiffCommandTest {
             OpenableSnapshots.file(from).toString(),
             OpenableSnapshots.file(to).toString());
     assertThat(code).as(cli.err()).isZero();
+  }
+
+  @Test
+  void damageOfEitherSnapshotEndsTheComparison(@TempDir Path folder) throws IOException {
+    Path good = OpenableSnapshots.file("snapshot.snap");
+    byte[] bytes = Files.readAllBytes(good);
+    String cut =
+        Files.write(folder.resolve("cut.snap"), Arrays.copyOf(bytes, bytes.length - 9)).toString();
+    TestCommandLine command = new TestCommandLine(Map.of());
+
+    assertThat(command.run(OpenableSnapshots.shares(), "diff", cut, good.toString()))
+        .isEqualTo(ExitCode.DAMAGED);
+    assertThat(command.run(OpenableSnapshots.shares(), "diff", good.toString(), cut))
+        .isEqualTo(ExitCode.DAMAGED);
+    assertThat(command.err()).contains("ended early");
   }
 }

@@ -119,7 +119,7 @@ final class KvCommandTest {
 
     TestCommandLine root = new TestCommandLine(Map.of());
     root.run(key, "kv", "get", "plain/child/one", "--snapshot", file);
-    assertThat(root.err()).contains("run: VAULT_NAMESPACE=plain/child vault-snapshot recover one/");
+    assertThat(root.err()).contains("one is a folder");
     root.run(key, "kv", "get", "plain/", "--snapshot", file);
     assertThat(root.err()).contains("plain/ is a namespace");
 
