@@ -67,7 +67,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config) {
               Result.FAILED,
               "function",
               Json.text(answer, "errorMessage")
-                  .map(error -> error + " The stack's log group has the details.")
+                  .map(error -> error + " (the stack's log group has the details)")
                   .orElse("Its answer has no checks. Deploy the stack again.")));
     }
     return checks.stream()

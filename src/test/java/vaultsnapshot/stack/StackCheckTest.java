@@ -32,7 +32,11 @@ final class StackCheckTest {
   @Test
   void errorOfTheFunctionIsAFailedCheck() {
     assertThat(StackCheck.findings(Json.of("errorMessage", "Task timed out")))
-        .containsExactly(new Finding(Result.FAILED, "function", "Task timed out"));
+        .containsExactly(
+            new Finding(
+                Result.FAILED,
+                "function",
+                "Task timed out (the stack's log group has the details)"));
   }
 
   @ParameterizedTest
