@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
   static final String NEW_SPARE_KEY =
-      "Warning: The spare key that you used doesn't open this cluster's new snapshots. After its first backup, create one for it: vault-snapshot spare-key";
+      "The spare key that you used doesn't open this cluster's new snapshots. After its first backup, create one for it: vault-snapshot spare-key";
 
   private NextSteps() {}
 
