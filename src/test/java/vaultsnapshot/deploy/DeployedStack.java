@@ -109,14 +109,14 @@ final class DeployedStack implements AutoCloseable {
             .formatted(physicalId("Bucket"), key));
   }
 
-  /** Types a command on a terminal, answers its questions, and returns the screen. */
+  /** Types a command on a terminal, answers its questions, and returns the screen as plain text. */
   String type(String command) throws IOException, InterruptedException {
     String programs =
         "vault() { '%s' \"$@\"; }\nsam() { '%s' -m samcli \"$@\"; }\n"
             .formatted(InstalledTools.openBao(), InstalledTools.samPython());
     return new Terminal(project, environment)
         .run(
-            programs + command,
+            "export NO_COLOR=1\n" + programs + command,
             screen ->
                 screen.endsWith("hidden): ")
                     ? cluster.keys().rootToken()
