@@ -419,7 +419,7 @@ final class RecoverEnginesIT {
     assertThat(cli.run(answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file))
         .isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.err()).contains("All 1 secrets in absent/app/ were deleted before the snapshot");
+    assertThat(cli.err()).contains("absent/app/ has 1 secret, and each was deleted before");
     assertThat(api.get("sys/mounts").data().keySet()).contains("wanted/").doesNotContain("absent/");
     assertThat(cli.out())
         .contains("Recovered 2 entries.\nwanted/ comes back without the older versions");

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
@@ -165,8 +166,8 @@ public final class KvItems implements ApiItems, KvSecrets.Choice {
       if (count > 0) {
         reasons.put(
             name,
-            "All %d secrets in %s were deleted before the snapshot was taken."
-                .formatted(count, source.show(name)));
+            "%s has %s, and each was deleted before the snapshot was taken."
+                .formatted(source.show(name), Amounts.count(count, "secret")));
       } else if (unreadable.containsKey(name)) {
         reasons.put(name, unreadable.get(name));
       } else {
