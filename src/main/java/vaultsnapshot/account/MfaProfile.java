@@ -61,14 +61,14 @@ final class MfaProfile implements AwsCredentialsProvider {
     if (!needsCode(name)) {
       return ProfileCredentialsProvider.create(name);
     }
-    Profile profile = AwsLogin.profiles().profile(name).orElseThrow();
+    Profile profile = AwsProfileChoice.profiles().profile(name).orElseThrow();
     AwsCredentialsProvider source = sourceOf(profile);
     return BY_NAME.computeIfAbsent(name, _ -> new MfaProfile(profile, source));
   }
 
   /** Whether the profile's role needs a code, or a role through which the profile reaches it. */
   static boolean needsCode(String name) throws InvalidInputException {
-    ProfileFile file = AwsLogin.profiles();
+    ProfileFile file = AwsProfileChoice.profiles();
     Set<String> seen = new HashSet<>();
     boolean needsCode = false;
     Optional<Profile> next = file.profile(name);

@@ -19,11 +19,11 @@ import vaultsnapshot.cli.backups.ListCommand;
 import vaultsnapshot.cli.backups.SnapshotCommand;
 import vaultsnapshot.cli.backups.SpareKeyCommand;
 import vaultsnapshot.cli.backups.VerifyCommand;
+import vaultsnapshot.cli.help.ArgumentErrorText;
 import vaultsnapshot.cli.help.CompletionCommand;
 import vaultsnapshot.cli.help.HelpCommand;
 import vaultsnapshot.cli.help.Overview;
 import vaultsnapshot.cli.help.VersionCommand;
-import vaultsnapshot.cli.help.WrongArguments;
 import vaultsnapshot.cli.inspect.DiffCommand;
 import vaultsnapshot.cli.inspect.KvCommand;
 import vaultsnapshot.cli.inspect.OpenCommand;
@@ -41,7 +41,7 @@ import vaultsnapshot.cli.stack.SetupCommand;
 import vaultsnapshot.cli.stack.StatusCommand;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
-import vaultsnapshot.cli.terminal.TypedSecrets;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.config.StorageSettings;
@@ -105,7 +105,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
 
   /** Runs the command that the arguments name and returns its exit code. */
   public int run(String... arguments) {
-    TypedSecrets secrets = new TypedSecrets(List.of(arguments));
+    SecretsInArguments secrets = new SecretsInArguments(List.of(arguments));
     int exitCode = new Commands(context.hiding(secrets)).commandLine().execute(arguments);
     if (exitCode != ExitCode.SUCCESS && !secrets.isEmpty()) {
       context.warn(
@@ -214,7 +214,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
   }
 
   private int reportUsageError(ParameterException failure, String... arguments) {
-    WrongArguments wrong = new WrongArguments(List.of(arguments), failure);
+    ArgumentErrorText wrong = new ArgumentErrorText(List.of(arguments), failure);
     context.fail(wrong.message());
     context.note(wrong.advice());
     return ExitCode.USAGE;

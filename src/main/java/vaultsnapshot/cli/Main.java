@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.ClusterChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -37,7 +37,7 @@ public final class Main {
       NativeCrypto.install();
       AwsHttpClients.useByDefault();
     }
-    AwsLogin.useVariables(System.getenv());
+    AwsProfileChoice.useVariables(System.getenv());
     ClusterChoice cluster = new ClusterChoice(Optional.of(Path.of("samconfig.toml")));
     CommandContext context =
         new CommandContext(

@@ -12,7 +12,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.AwsAnswer;
@@ -31,18 +31,18 @@ public record AwsAccount(String region, Optional<String> profile) {
    * As for {@code sam deploy}, the options come first, then the file's settings, then the shell's.
    */
   public static AwsAccount of(SamConfig config) throws InvalidInputException {
-    Optional<String> profile = AwsLogin.typedProfile().or(() -> config.setting("profile"));
-    Optional<String> region = AwsLogin.typedRegion().or(() -> config.setting("region"));
+    Optional<String> profile = AwsProfileChoice.typedProfile().or(() -> config.setting("profile"));
+    Optional<String> region = AwsProfileChoice.typedRegion().or(() -> config.setting("region"));
     return region.isPresent() ? new AwsAccount(region.get(), profile) : inRegionOf(profile);
   }
 
   /** Returns the account of the options and the variables. */
   public static AwsAccount ofShell() throws InvalidInputException {
-    return inRegionOf(AwsLogin.typedProfile());
+    return inRegionOf(AwsProfileChoice.typedProfile());
   }
 
   private static AwsAccount inRegionOf(Optional<String> profile) throws InvalidInputException {
-    Optional<String> region = AwsLogin.region(profile);
+    Optional<String> region = AwsProfileChoice.region(profile);
     if (region.isEmpty()) {
       throw new InvalidInputException(
           "Settings",
@@ -61,7 +61,7 @@ public record AwsAccount(String region, Optional<String> profile) {
   /** Returns a client that the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
     S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
-    builder.credentialsProvider(AwsLogin.credentials(profile));
+    builder.credentialsProvider(AwsProfileChoice.credentials(profile));
     return builder.region(Region.of(region)).build();
   }
 
@@ -82,7 +82,7 @@ public record AwsAccount(String region, Optional<String> profile) {
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {
-    builder.credentialsProvider(AwsLogin.credentials(profile));
+    builder.credentialsProvider(AwsProfileChoice.credentials(profile));
     builder
         .region(Region.of(region))
         .httpClientBuilder(AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true));

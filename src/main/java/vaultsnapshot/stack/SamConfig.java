@@ -61,7 +61,7 @@ public final class SamConfig {
     return new SamConfig(file, new Toml(name, text), DEFAULT);
   }
 
-  /** Returns the YAML file that SAM reads when it is told to read this file. */
+  /** Returns this file if it is YAML, or the YAML file that SAM reads if it is missing. */
   public static Optional<Path> findYaml(Path file) {
     Stream<Path> candidates =
         file.endsWith("samconfig.toml") && !Files.exists(file)

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -29,7 +29,7 @@ public record StackBackup(BackupStack stack) {
           failure.getMessage()
               + " The backup may still be running, for up to 15 minutes. Before you start another, look for it with: vault-snapshot list --cluster "
               + stack.cluster()
-              + AwsLogin.typedOptions(),
+              + AwsProfileChoice.typedOptions(),
           failure);
     }
     if (answer.failed()) {

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -109,7 +109,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
                         Printable.shellWord(worst.from()),
                         Printable.shellWord(worst.to()),
                         withLines ? " --path " + Printable.shellWord(scope.path()) : "",
-                        AwsLogin.typedOptions())));
+                        AwsProfileChoice.typedOptions())));
     if (!leftOut.isEmpty()) {
       context.note(
           "Warning: Changes can be missing, because %s couldn't be read. The lines above say why."

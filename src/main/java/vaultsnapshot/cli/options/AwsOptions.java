@@ -2,7 +2,7 @@ package vaultsnapshot.cli.options;
 
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /** The options {@code --profile} and {@code --region}, as in SAM and the AWS CLI. */
@@ -26,6 +26,6 @@ public final class AwsOptions {
     if (region.isPresent() && !region.get().matches("[a-z0-9][a-z0-9-]{0,39}")) {
       throw new InvalidInputException("--region", "needs a Region's name, such as eu-central-1");
     }
-    AwsLogin.useOptions(profile, region);
+    AwsProfileChoice.useOptions(profile, region);
   }
 }

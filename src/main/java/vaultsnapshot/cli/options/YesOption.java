@@ -16,7 +16,7 @@ public final class YesOption {
     @Option(
         names = {"-y", "--yes"},
         hidden = true)
-    @SuppressWarnings("unused") // A script that has only --yes is told to add --confirm.
+    @SuppressWarnings("unused") // With only --yes, the error says to add --confirm.
     private boolean yes;
   }
 

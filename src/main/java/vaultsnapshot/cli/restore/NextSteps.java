@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -37,7 +37,7 @@ final class NextSteps {
             word(comparison.target().address()),
             Printable.shellWord(backup),
             move,
-            AwsLogin.typedOptions());
+            AwsProfileChoice.typedOptions());
   }
 
   /** Returns how to find the snapshots from before a restore that began at this time. */

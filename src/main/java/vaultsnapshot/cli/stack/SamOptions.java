@@ -3,7 +3,7 @@ package vaultsnapshot.cli.stack;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.SamConfig;
 
@@ -35,6 +35,6 @@ final class SamOptions {
         + (config.environment().equals(SamConfig.DEFAULT)
             ? ""
             : " --config-env " + Printable.shellWord(config.environment()))
-        + AwsLogin.typedOptions();
+        + AwsProfileChoice.typedOptions();
   }
 }

@@ -15,8 +15,8 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.cli.terminal.TextTable;
-import vaultsnapshot.cli.terminal.TypedSecrets;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.config.VaultVariables;
@@ -133,7 +133,7 @@ public final class SetupCommand implements Callable<Integer> {
 
   private SetupRequest request() throws InvalidInputException {
     Problems problems = new Problems();
-    if (!StorageSettings.isValidClusterName(cluster) || TypedSecrets.hasSecret(cluster)) {
+    if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
           "--cluster-name",
           "needs up to 63 letters, digits, dots, dashes and underscores, and a letter or digit first. It must not be a token");

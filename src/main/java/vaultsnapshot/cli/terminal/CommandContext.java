@@ -11,7 +11,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -124,7 +124,7 @@ public record CommandContext(
   }
 
   /** Returns the same context, whose messages on standard error don't repeat these secrets. */
-  public CommandContext hiding(TypedSecrets secrets) {
+  public CommandContext hiding(SecretsInArguments secrets) {
     return new CommandContext(
         variables,
         in,
@@ -153,7 +153,7 @@ public record CommandContext(
 
   /** Returns the options, each after a blank, with which another command finds the same bucket. */
   public String sharedOptions() {
-    return cluster.option().map(" --cluster "::concat).orElse("") + AwsLogin.typedOptions();
+    return cluster.option().map(" --cluster "::concat).orElse("") + AwsProfileChoice.typedOptions();
   }
 
   /** Returns the namespace for secrets. It is empty for the root namespace. */

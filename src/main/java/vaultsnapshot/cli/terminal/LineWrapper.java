@@ -15,7 +15,7 @@ final class LineWrapper {
   /** The part that stays in the first line: an indentation, a list's mark, or a table's columns. */
   private static final Pattern LEAD = Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\. |");
 
-  /** A command reaches to the end of its line, unless it stands in quotes. */
+  /** A command ends with its line, or with its closing quote. */
   private static final String COMMAND =
       "(?:(?:\\./)?(?:vault-snapshot|vault|bao|aws|sam|ssh|export|source) |VAULT_ADDR=).*";
 

@@ -12,13 +12,13 @@ import vaultsnapshot.core.text.Printable;
  * {@link #writeBytes} writes them.
  */
 public final class SafeOutput extends PrintStream {
-  private final TypedSecrets secrets;
+  private final SecretsInArguments secrets;
 
   public SafeOutput(OutputStream out) {
-    this(out, TypedSecrets.NONE);
+    this(out, SecretsInArguments.NONE);
   }
 
-  SafeOutput(OutputStream out, TypedSecrets secrets) {
+  SafeOutput(OutputStream out, SecretsInArguments secrets) {
     super(out, true, StandardCharsets.UTF_8);
     this.secrets = secrets;
   }

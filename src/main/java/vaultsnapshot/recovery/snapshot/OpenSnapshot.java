@@ -67,11 +67,6 @@ public record OpenSnapshot(
         isAuthentic);
   }
 
-  /** Returns the same snapshot in another form of its archive. The caller closes both. */
-  public OpenSnapshot readingFrom(SealedSnapshot.Archive other) {
-    return keysFor(other, entries, isAuthentic);
-  }
-
   /** Encrypts as the cluster's seal does. A spare key can't do that. */
   public byte[] seal(byte[] content) throws IOException {
     if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ReplicaCopy;
@@ -95,7 +95,7 @@ final class BucketStatus {
   }
 
   private String backupCommand() {
-    return "vault-snapshot backup --cluster " + stack.cluster() + AwsLogin.typedOptions();
+    return "vault-snapshot backup --cluster " + stack.cluster() + AwsProfileChoice.typedOptions();
   }
 
   Health lastAudit() throws IOException, InterruptedException {

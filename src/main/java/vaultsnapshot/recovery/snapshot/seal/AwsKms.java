@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.kms.model.IncorrectKeyException;
 import software.amazon.awssdk.services.kms.model.InvalidCiphertextException;
 import software.amazon.awssdk.services.kms.model.KmsInvalidStateException;
 import software.amazon.awssdk.services.kms.model.NotFoundException;
-import vaultsnapshot.account.AwsLogin;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.config.AwsHttpClients;
@@ -84,7 +84,7 @@ final class AwsKms implements KeyService {
     if (!isMultiRegion(keyArn)) {
       return Optional.empty();
     }
-    return AwsLogin.region(Optional.empty())
+    return AwsProfileChoice.region(Optional.empty())
         .map(region -> keyArn.replaceFirst("(:kms:)[^:]*", "$1" + region))
         .filter(replica -> !replica.equals(keyArn));
   }
@@ -118,7 +118,7 @@ final class AwsKms implements KeyService {
   private static KmsClientBuilder client() throws InvalidInputException {
     return KmsClient.builder()
         .httpClientBuilder(AwsHttpClients.builder())
-        .credentialsProvider(AwsLogin.credentials(Optional.empty()));
+        .credentialsProvider(AwsProfileChoice.credentials(Optional.empty()));
   }
 
   private static byte[] decrypt(

@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  *
  * @param arguments all that were typed
  */
-public record WrongArguments(List<String> arguments, ParameterException failure) {
+public record ArgumentErrorText(List<String> arguments, ParameterException failure) {
   private static final Pattern SHORT_WORD = Pattern.compile("[a-z]{1,12}(-[a-z]{1,12})?");
   private static final String NEVER =
       "Never pass a secret as an argument: other users can see it in the process list, and your shell saves it.";

@@ -21,11 +21,11 @@ import vaultsnapshot.core.text.Printable;
  * samconfig.toml, then the shell. Otherwise, {@code setup} and {@code sam deploy} could use
  * different accounts.
  */
-public final class AwsLogin {
+public final class AwsProfileChoice {
   private static volatile Optional<String> typedProfile = Optional.empty();
   private static volatile Optional<String> typedRegion = Optional.empty();
 
-  private AwsLogin() {}
+  private AwsProfileChoice() {}
 
   /** Lets the SDK follow the variables that SAM reads and the SDK doesn't. */
   public static void useVariables(Map<String, String> variables) {

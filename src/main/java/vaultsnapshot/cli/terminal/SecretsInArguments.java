@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * The arguments that look like a token or a key. Many messages repeat a path or a file's name, and
  * people paste a secret into the wrong place.
  */
-public final class TypedSecrets {
-  public static final TypedSecrets NONE = new TypedSecrets(List.of());
+public final class SecretsInArguments {
+  public static final SecretsInArguments NONE = new SecretsInArguments(List.of());
 
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
@@ -30,7 +30,7 @@ public final class TypedSecrets {
 
   private final List<Pattern> patterns = new ArrayList<>();
 
-  public TypedSecrets(List<String> arguments) {
+  public SecretsInArguments(List<String> arguments) {
     for (String argument : arguments) {
       for (String secret : secretsIn(argument)) {
         Stream.concat(Stream.of(secret), Stream.of(secret.split("/", -1)))
