@@ -18,8 +18,9 @@ import vaultsnapshot.core.text.RecordJson;
  * checks the stack's parameters, and that alarms reach somebody.
  *
  * @param config the settings from which the stack should have been deployed
+ * @param pathStyle whether S3 URLs contain the bucket in their path
  */
-public record StackCheck(BackupStack stack, Optional<SamConfig> config) {
+public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean pathStyle) {
   public static final String MAIL = "alarm mail";
 
   /** The results, the worst first. */
@@ -58,7 +59,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config) {
    * @param passed whether the function expects a backup to work
    * @param findings the problems first
    */
-  public record Report(boolean passed, List<Finding> findings) {
+  public record Report(boolean passed, List<Finding> findings, StackVersion version) {
     /** Notes, and checks that only await the first backup, are no problem. */
     public boolean allIsWell() {
       return passed
@@ -82,8 +83,12 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config) {
     ParameterCheck parameters = new ParameterCheck(stack);
     findings.addAll(parameters.checkSchedule());
     config.ifPresent(file -> findings.addAll(parameters.compareWith(file)));
+    StackVersion version = StackVersion.of(stack, Json.text(answer, "toolVersion"));
+    if (version.isFirst()) {
+      new EarlyStackCheck(stack, pathStyle).run().ifPresent(findings::add);
+    }
     findings.sort(Comparator.comparing(Finding::result));
-    return new Report(Json.flag(answer, "passed").orElse(false), findings);
+    return new Report(Json.flag(answer, "passed").orElse(false), findings, version);
   }
 
   /** A function that failed answers with an error instead of checks. */

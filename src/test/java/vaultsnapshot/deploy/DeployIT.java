@@ -1,5 +1,6 @@
 package vaultsnapshot.deploy;
 
+import vaultsnapshot.core.config.Version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -139,7 +140,7 @@ final class DeployIT {
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
         .containsPattern(
-            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +passed, \\d+ min ago +none")
+            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +passed, \\d+ min ago +none +" + Version.NUMBER)
         .contains("exit 0");
     assertThat(run(command.replace("secret/canary", "secret/missing")))
         .contains("failed. This is recorded.", "exit 2");
@@ -157,6 +158,7 @@ final class DeployIT {
   void functionsNeedExactlyTheTemplatesPermissions() {
     JsonObject check = stack.invoke("SnapshotFunction", "{\"detail\": {\"action\": \"check\"}}");
     assertThat(check.get("passed").getAsBoolean()).as(check.toString()).isTrue();
+    assertThat(check.get("toolVersion").getAsString()).isEqualTo(Version.NUMBER);
     checkThatOldSnapshotsAreTagged();
     stack.invoke("AuditFunction", "{\"detail\": {\"action\": \"age\"}}");
     stack.invoke("AuditFunction", "{\"detail\": {\"action\": \"audit\"}}");

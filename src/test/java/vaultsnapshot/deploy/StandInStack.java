@@ -73,13 +73,22 @@ final class StandInStack implements AutoCloseable {
       LocalAws.shared().client(CloudFormationClient.builder());
 
   StandInStack(Map<String, String> parameters) {
+    this(TEMPLATE, parameters);
+  }
+
+  /** Returns a stack with the parameters of the releases that called themselves 0.1.0. */
+  static StandInStack ofFirstVersion() {
+    return new StandInStack(TEMPLATE.replaceFirst(" *RestoreTestDays.*\n", ""), Map.of());
+  }
+
+  private StandInStack(String template, Map<String, String> parameters) {
     LocalAws.shared().createBucket(name);
     Map<String, String> all = new HashMap<>(parameters);
     all.putAll(Map.of("ClusterName", name, "ExistingBucketName", name, "AlarmTopicArn", topic));
     List<Parameter> list = new ArrayList<>();
     all.forEach((key, value) ->
         list.add(Parameter.builder().parameterKey(key).parameterValue(value).build()));
-    stacks.createStack(request -> request.stackName(name).templateBody(TEMPLATE).parameters(list));
+    stacks.createStack(request -> request.stackName(name).templateBody(template).parameters(list));
     Waiting.until("the stack", Duration.ofMinutes(1), () -> state().equals("CREATE_COMPLETE"));
   }
 

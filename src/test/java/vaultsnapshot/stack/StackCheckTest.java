@@ -26,7 +26,7 @@ final class StackCheckTest {
   void allIsWellOnlyWithoutProblems(boolean passed, String result, boolean well) {
     List<Finding> findings =
         StackCheck.findings(Json.of("checks", List.of(Json.of("result", result))));
-    assertThat(new Report(passed, findings).allIsWell()).isEqualTo(well);
+    assertThat(new Report(passed, findings, StackVersion.UNKNOWN).allIsWell()).isEqualTo(well);
   }
 
   @Test

@@ -58,8 +58,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   static ClusterStatus read(CommandContext context, BackupStack stack) throws InterruptedException {
-    boolean pathStyle = StorageSettings.readWithOptionalCluster(context.environment()).pathStyle();
-    return new StatusReader(stack, pathStyle, context.clock().instant()).read();
+    return new StatusReader(stack, pathStyle(context), context.clock().instant()).read();
+  }
+
+  static boolean pathStyle(CommandContext context) {
+    return StorageSettings.readWithOptionalCluster(context.environment()).pathStyle();
   }
 
   private boolean showStatus() throws IOException, InterruptedException {

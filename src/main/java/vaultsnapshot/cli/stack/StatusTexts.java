@@ -27,10 +27,12 @@ final class StatusTexts {
                 "LAST AUDIT",
                 "COPY",
                 "RESTORE TEST",
-                "ALARMS");
+                "ALARMS",
+ "VERSION");
     for (ClusterStatus status : clusters) {
       List<String> cells = new ArrayList<>(List.of(title(status, clusters)));
       status.columns().forEach(column -> cells.add(cell(column, now)));
+      cells.add(status.version().number().orElse("not reported yet"));
       table.row(cells.toArray(String[]::new));
     }
     return table.text();
@@ -90,6 +92,7 @@ final class StatusTexts {
         "cluster", status.cluster(),
         "stack", status.stack(),
         "region", status.region(),
+        "version", status.version().number(),
         "healthy", status.isHealthy(),
         "lastBackup", json(status.lastBackup()),
         "schedule", json(status.schedule()),

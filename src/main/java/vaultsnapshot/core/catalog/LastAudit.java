@@ -13,12 +13,14 @@ import vaultsnapshot.core.text.RecordJson;
  *
  * @param problems each with its subject and its remedy
  * @param copy absent if the stack had no replica, or if the audit function is an older version
+ * @param toolVersion the audit function's version; absent in the records of the first one
  */
 public record LastAudit(
     Instant finishedAt,
     List<Reading> snapshots,
     List<String> problems,
-    Optional<ReplicaCopy> copy) {
+    Optional<ReplicaCopy> copy,
+    Optional<String> toolVersion) {
   /** With 100,000 snapshots, a record has about 15 MB. */
   public static final int MAX_BYTES = 64 << 20;
 

@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda.audit;
 
+import vaultsnapshot.core.config.Version;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,7 +138,8 @@ public final class Audit {
             problems.ids(),
             spareKeys.known(),
             seal,
-            copy);
+            copy,
+            Optional.of(Version.NUMBER));
     if (storeRecord) {
       problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
     }

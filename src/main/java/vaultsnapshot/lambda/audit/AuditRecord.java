@@ -25,6 +25,7 @@ import vaultsnapshot.core.text.RecordJson;
  * @param spareKeys all spare keys that existed or are missed
  * @param seal that of the newest snapshot that an audit could read
  * @param copy absent if the stack has no replica
+ * @param toolVersion the function's version; absent in the records of the first one
  */
 record AuditRecord(
     Instant finishedAt,
@@ -33,7 +34,8 @@ record AuditRecord(
     List<String> problems,
     List<AuditedSpareKey> spareKeys,
     Optional<SealEntries> seal,
-    Optional<ReplicaCopy> copy) {
+    Optional<ReplicaCopy> copy,
+    Optional<String> toolVersion) {
 
   /**
    * A snapshot that an audit has seen.

@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda.check;
 
+import vaultsnapshot.core.config.Version;
 import static vaultsnapshot.lambda.check.SetupReport.Result.FAILED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.NOT_TRIED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
@@ -75,7 +76,7 @@ public final class SetupCheck {
     if (dependencies.settings().staging() == StagingMode.TMP) {
       check("/tmp", () -> requireFreeSpace(newest), usable -> usable + " bytes are free.");
     }
-    return new SetupReport(run.name().cluster(), checks);
+    return new SetupReport(run.name().cluster(), Version.NUMBER, checks);
   }
 
   private Run startRun(BackupRequest request, Instant deadline, Instant cleanUpDeadline) {

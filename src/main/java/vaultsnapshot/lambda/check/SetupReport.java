@@ -8,8 +8,9 @@ import vaultsnapshot.core.text.RecordJson;
  * The result of {@link SetupCheck}.
  *
  * @param cluster the name from {@code CLUSTER_NAME}
+ * @param toolVersion the function's version
  */
-public record SetupReport(String cluster, List<Check> checks) {
+public record SetupReport(String cluster, String toolVersion, List<Check> checks) {
   /** The finding of a check that isn't tried although nothing is wrong. */
   static final String AWAITS_BACKUP = "Not checked yet. Check again after a backup.";
 

@@ -1,5 +1,6 @@
 package vaultsnapshot.stack.status;
 
+import vaultsnapshot.stack.StackVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,6 +99,20 @@ final class BucketStatus {
 
   private String backupCommand() {
     return "vault-snapshot backup --cluster " + stack.cluster() + AwsProfileChoice.typedOptions();
+  }
+
+  /** An audit from before the last deployment can be that of another version. */
+  StackVersion version() throws InterruptedException {
+    Optional<String> reported;
+    try {
+      reported =
+          audit()
+              .filter(last -> last.finishedAt().isAfter(stack.deployedAt()))
+              .flatMap(LastAudit::toolVersion);
+    } catch (IOException unreadable) { // The audit's column says so.
+      reported = Optional.empty();
+    }
+    return StackVersion.of(stack, reported);
   }
 
   Health lastAudit() throws IOException, InterruptedException {

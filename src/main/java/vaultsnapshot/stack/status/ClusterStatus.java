@@ -1,5 +1,7 @@
 package vaultsnapshot.stack.status;
 
+import vaultsnapshot.stack.StackVersion;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +11,7 @@ public record ClusterStatus(
     String cluster,
     String stack,
     String region,
+    StackVersion version,
     Health lastBackup,
     Health schedule,
     Health lastAudit,
@@ -21,7 +24,13 @@ public record ClusterStatus(
       String cluster, String stack, String region, IOException reason) {
     Health unknown = Health.unknown(reason);
     return new ClusterStatus(
-        cluster, stack, region, unknown, unknown, unknown, unknown, unknown, unknown);
+        cluster, stack, region, StackVersion.UNKNOWN, unknown, unknown, unknown, unknown, unknown, unknown);
+  }
+
+  /** Returns this status with a version from a better source than the last audit. */
+  public ClusterStatus with(StackVersion reported) {
+    return new ClusterStatus(
+        cluster, stack, region, reported, lastBackup, schedule, lastAudit, copy, restoreTest, alarms);
   }
 
   public List<Health> columns() {
@@ -38,7 +47,8 @@ public record ClusterStatus(
   }
 
   public List<String> notes() {
-    return columns().stream().flatMap(column -> column.notes().stream()).toList();
+    Stream<String> unchecked = columns().stream().flatMap(column -> column.notes().stream());
+    return Stream.concat(unchecked, version.advice().stream()).toList();
   }
 
   public boolean isHealthy() {

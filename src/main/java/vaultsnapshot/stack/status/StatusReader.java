@@ -40,6 +40,7 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
           stack.cluster(),
           stack.name(),
           stack.account().region(),
+          stored.version(),
           lastBackup,
           Health.read(new ScheduleStatus(stack)::read),
           Health.read(stored::lastAudit),

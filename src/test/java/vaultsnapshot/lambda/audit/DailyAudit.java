@@ -39,7 +39,7 @@ public final class DailyAudit {
     previous =
         Optional.of(
             new AuditRecord(
-                now, snapshots, losses, List.of(), List.of(), Optional.empty(), Optional.empty()));
+                now, snapshots, losses, List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty()));
     return problems.ids();
   }
 }

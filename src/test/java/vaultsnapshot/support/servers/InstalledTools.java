@@ -1,5 +1,6 @@
 package vaultsnapshot.support.servers;
 
+import java.util.Comparator;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class InstalledTools {
     try (Stream<Path> files = Files.list(target)) {
       return files
           .filter(file -> file.getFileName().toString().endsWith("-cli.jar"))
-          .findFirst()
+          .max(Comparator.comparingLong(jar -> jar.toFile().lastModified()))
           .orElseThrow(() ->
               new TestServerException("No -cli.jar in " + target + ". Run: mvn -Pcli package"));
     } catch (IOException failure) {

@@ -1,0 +1,45 @@
+package vaultsnapshot.stack;
+
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import java.time.Duration;
+import java.time.Instant;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.LifecycleRule;
+import java.util.List;
+import java.util.Optional;
+import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Result;
+
+/** Recognises a stack for which docs/upgrade.md has more than the usual steps. */
+record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
+  private static final String CHECK = "early version";
+  private static final String STEPS =
+      "read \"Early lifecycle rules\" in docs/upgrade.md before you upgrade.";
+  private static final Duration S3_LIMIT = Duration.ofMinutes(1);
+
+  /** Several releases have the first version's number. Only their lifecycle rules differ. */
+  Optional<Finding> run() throws InvalidInputException, InterruptedException {
+    StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
+    try (S3Client s3 = stack.account().s3(storage)) {
+      List<LifecycleRule> rules = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT)).lifecycle();
+      return rules.stream().anyMatch(this::isEarly)
+          ? note("The bucket has the lifecycle rules of an early release, so " + STEPS)
+          : Optional.empty();
+    } catch (BucketException unreadable) {
+      return note(
+          "The bucket's lifecycle rules can't be read (s3:GetLifecycleConfiguration). If one has 'monthly' in its name, "
+              + STEPS);
+    }
+  }
+
+  private boolean isEarly(LifecycleRule rule) {
+    return rule.appliesTo(stack.cluster() + "/") && rule.tags().containsValue("monthly");
+  }
+
+  private static Optional<Finding> note(String text) {
+    return Optional.of(new Finding(Result.NOTE, CHECK, text));
+  }
+}

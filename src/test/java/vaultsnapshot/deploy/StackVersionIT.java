@@ -1,0 +1,120 @@
+package vaultsnapshot.deploy;
+
+import vaultsnapshot.core.catalog.SnapshotName;
+import org.junit.jupiter.api.AutoClose;
+import java.time.Duration;
+import vaultsnapshot.support.fakes.FakeVault;
+import java.io.IOException;
+import java.time.Instant;
+import vaultsnapshot.core.text.Json;
+import com.google.gson.JsonObject;
+import java.util.List;
+import vaultsnapshot.support.servers.LocalAws;
+import java.util.Map;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.iam.Policies;
+import software.amazon.awssdk.core.sync.RequestBody;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.deploy.StatusIT.output;
+
+import software.amazon.awssdk.services.s3.model.ExpirationStatus;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import vaultsnapshot.core.config.Version;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+
+/** What status and check say about a stack's version. {@link DeployIT} has real functions. */
+final class StackVersionIT {
+  private static final String UPGRADE = "run 'sam build' and 'sam deploy'";
+
+  @AutoClose private final GuardedCommands cli = StatusIT.commands(Policies.allBut());
+
+  @Test
+  void firstVersionGetsANoteAndStaysHealthy() {
+    try (StandInStack stack = healthyFirstVersion()) {
+      Result status = cli.run("status --cluster " + stack.name);
+
+      assertThat(output(status, 0)).containsPattern("VERSION\n.* 0\\.1\\.0\n");
+      assertThat(status.err()).contains("this command has " + Version.NUMBER, UPGRADE);
+      assertThat(output(cli.run("status --json --cluster " + stack.name), 0))
+          .contains("\"version\": \"0.1.0\"");
+      assertThat(output(cli.run("check --cluster " + stack.name), 0))
+          .contains(UPGRADE)
+          .doesNotContain("early");
+    }
+  }
+
+  @Test
+  void checkNamesTheSectionForEarlyLifecycleRules() throws IOException {
+    try (StandInStack stack = healthyFirstVersion()) {
+      LifecycleRule monthly =
+          LifecycleRule.builder()
+              .id("monthly")
+              .status(ExpirationStatus.ENABLED)
+              .filter(filter -> filter.tag(tag -> tag.key("retention").value("monthly")))
+              .expiration(expiration -> expiration.days(400))
+              .build();
+      LocalAws.shared()
+          .s3()
+          .putBucketLifecycleConfiguration(request ->
+              request.bucket(stack.name).lifecycleConfiguration(rules -> rules.rules(monthly)));
+
+      assertThat(output(cli.run("check --cluster " + stack.name), 0))
+          .contains("an early release, so read \"Early lifecycle rules\" in docs/upgrade.md");
+      assertThat(Page.read("docs/upgrade.md").text()).contains("## Early lifecycle rules\n");
+    }
+  }
+
+  @Test
+  void unreadableLifecycleRulesAreOnlyANote() {
+    try (StandInStack stack = healthyFirstVersion();
+        GuardedCommands limited =
+            StatusIT.commands(Policies.allBut("s3:GetLifecycleConfiguration"))) {
+      assertThat(output(limited.run("check --cluster " + stack.name), 0))
+          .containsPattern("note .*rules can't be read");
+    }
+  }
+
+  @Test
+  void statusBelievesOnlyAnAuditAfterTheLastDeployment() {
+    try (StandInStack stack = StatusIT.healthy(Map.of())) {
+      String status = "status --cluster " + stack.name;
+      addAudit(stack, Instant.now().minus(Duration.ofHours(1)), "0.1.5");
+      assertThat(output(cli.run(status), 0)).contains("not reported yet");
+
+      addAudit(stack, Instant.now(), "0.1.7");
+      assertThat(output(cli.run(status), 0)).contains("0.1.7");
+    }
+  }
+
+  @Test
+  void checkAsksTheFunction() {
+    try (StandInStack stack = StatusIT.healthy(Map.of());
+        GuardedCommands commands = new GuardedCommands(Policies.allBut())) {
+      JsonObject passed = Json.of("check", "login", "result", "passed");
+      JsonObject answer =
+          Json.of("passed", true, "toolVersion", Version.NUMBER, "checks", List.of(passed));
+      commands.answerInvocations(FakeVault.json(200, answer.toString()));
+
+      assertThat(output(commands.run("check --cluster " + stack.name), 0))
+          .contains(Version.NUMBER, "All is well.");
+      assertThat(output(commands.run("check --json --cluster " + stack.name), 0))
+          .contains("\"version\": \"" + Version.NUMBER);
+    }
+  }
+
+  private static StandInStack healthyFirstVersion() {
+    StandInStack stack = StandInStack.ofFirstVersion();
+    stack.addSnapshot(Instant.now().minus(Duration.ofMinutes(5)));
+    stack.addMetric("AuditProblems", Map.of(Instant.now().minus(Duration.ofHours(1)), 0L));
+    return stack;
+  }
+
+  private static void addAudit(StandInStack stack, Instant time, String version) {
+    String key = "%s/audit/%s-000.json".formatted(stack.name, SnapshotName.stamp(time));
+    String record = Json.of("finishedAt", time.toString(), "toolVersion", version).toString();
+    LocalAws.shared()
+        .s3()
+        .putObject(request -> request.bucket(stack.name).key(key), RequestBody.fromString(record));
+  }
+}

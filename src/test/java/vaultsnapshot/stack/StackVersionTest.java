@@ -1,0 +1,64 @@
+package vaultsnapshot.stack;
+
+import java.util.ArrayList;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.docs.Page;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import vaultsnapshot.core.config.Version;
+
+final class StackVersionTest {
+  @ParameterizedTest
+  @CsvSource({
+    "0.1.0, 0.2.0, sam deploy",
+    "0.9.0, 0.10.0, sam deploy",
+    "1.0.0-rc1, 1.0.0, sam deploy",
+    "0.10.0, 0.9.0, Get the stack's version"
+  })
+  void adviceSaysWhichSideToUpgrade(String stack, String command, String remedy) {
+    assertThat(StackVersion.advice(stack, command).orElseThrow()).contains(stack, command, remedy);
+  }
+
+  @Test
+  void sameVersionNeedsNoAdvice() {
+    assertThat(StackVersion.advice("0.3.1", "0.3.1")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "latest", "1.2", "1.2.3-", "1.2.3 \u001b[2J", "99999999999.0.0"})
+  void reportThatIsNoVersionLeavesItUnknown(String reported) {
+    BackupStack stack =
+        new BackupStack(
+            new AwsAccount("eu-west-1", Optional.empty()),
+            "backups",
+            "id",
+            "CREATE_COMPLETE",
+            Instant.EPOCH,
+            Instant.EPOCH,
+            Map.of("RestoreTestDays", "0"),
+            Map.of());
+    assertThat(StackVersion.of(stack, Optional.of(reported))).isEqualTo(StackVersion.UNKNOWN);
+  }
+
+  @Test
+  void pagesAndTemplatesDontRepeatTheNumber() throws IOException {
+    List<String> files = new ArrayList<>(List.of("README.md", "template.yaml", "replica.yaml"));
+    for (String folder : List.of("docs", "docs/dev", "docs/outage")) {
+      files.addAll(Page.allIn(folder));
+    }
+    for (String file : files) {
+      assertThat(Page.read(file).text())
+          .as(file)
+          .doesNotContainPattern("(?<![\\d.])" + Pattern.quote(Version.NUMBER) + "(?![\\d.]\\d)");
+    }
+  }
+}
