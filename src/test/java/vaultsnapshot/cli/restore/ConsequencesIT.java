@@ -91,7 +91,9 @@ final class ConsequencesIT {
 
     String repair =
         screen.lines().filter(line -> line.contains("--old-credentials")).findFirst().orElseThrow();
-    operator.type(repair, true);
+    assertThat(operator.type(repair, true))
+        .contains("add the versions that only")
+        .doesNotContain("created again");
 
     assertThat(DATABASE.accepts("app", staticPassword("app"))).isTrue();
     assertThat(logsIn(admin.get("database/creds/user"))).isTrue();

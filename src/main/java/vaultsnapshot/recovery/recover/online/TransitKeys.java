@@ -94,7 +94,7 @@ final class TransitKeys implements ApiItems {
     if (!hasVersionsOf(engine, target, found.get(), policy)) {
       return LiveComparison.of(
           Difference.because(
-              "It was created again or trimmed, so Vault has another key with this name. To get the old one under another name, use 'recover' with --to. To put it in the present one's place, use --old-credentials for this path: 'undo' keeps the present key under another name, 'recover' deletes it for good."));
+              "It was created again, trimmed or set back, so Vault has another key with this name. To get the old one under another name, use 'recover' with --to. To put it in the present one's place, use --old-credentials for this path: 'undo' keeps the present key under another name, 'recover' deletes it for good."));
     }
     JsonObject live = settings(found.get());
     JsonObject wanted = settings(policy);

@@ -191,6 +191,11 @@ public final class RecordComparison {
                 .filter(field -> !boundNames.contains(field.name()))
                 .map(FieldChange::asStep)
                 .toList());
+    if (hasOldCredentials && ItemComparison.isSetBack(then.main().orElseThrow(), presentPart)) {
+      takeOldRecords(then, present);
+      changes.add("add the versions that only the snapshot has");
+      return replace(changes).marked(Difference.Mark.CREATED_AGAIN);
+    }
     Difference result;
     if (hasOldCredentials || presentPart.type().fields().credentials().isEmpty()) {
       takeOldRecords(then, present);

@@ -34,6 +34,14 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
     return new ItemComparison(List.copyOf(fields), isCreatedAgain);
   }
 
+  /**
+   * Returns whether a transit key has only lost its newest versions, as after a restore. It must be
+   * replaced like one that was created again, but none of its present versions is lost by that.
+   */
+  public static boolean isSetBack(ItemPart earlier, ItemPart later) {
+    return Recreation.isTransitKeySetBack(earlier, later);
+  }
+
   public boolean isSame() {
     return fields.isEmpty() && !isCreatedAgain;
   }

@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.snapshot.items;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.Collections;
@@ -32,13 +34,24 @@ interface Recreation {
         < Json.wholeNumber(earlier.fields(), "latest_version").orElse(0L)) {
       return true;
     }
+    return compareSharedVersions(earlier, later).contains(false);
+  }
+
+  /** Returns whether the later state is the same transit key, as it was before a rotation. */
+  static boolean isTransitKeySetBack(ItemPart earlier, ItemPart later) {
+    return ofTransitKey(earlier, later) && compareSharedVersions(earlier, later).equals(Set.of(true));
+  }
+
+  /** Returns for the version numbers that both keys have whether the version is the same. */
+  private static Set<Boolean> compareSharedVersions(ItemPart earlier, ItemPart later) {
     JsonObject oldVersions = Json.objectOrEmpty(earlier.fields(), "keys");
     JsonObject newVersions = Json.objectOrEmpty(later.fields(), "keys");
     return oldVersions.keySet().stream()
         .filter(newVersions::has)
-        .anyMatch(number ->
-            !Json.text(Json.objectOrEmpty(oldVersions, number), "time")
-                .equals(Json.text(Json.objectOrEmpty(newVersions, number), "time")));
+        .map(number ->
+            Json.text(Json.objectOrEmpty(oldVersions, number), "time")
+                .equals(Json.text(Json.objectOrEmpty(newVersions, number), "time")))
+        .collect(Collectors.toSet());
   }
 
   /** After its planned rotation, a key stays in the ring for its {@code verification_ttl}. */
