@@ -54,7 +54,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
                 "These get other passwords or keys back than they have now. If the other system expects the present ones, Vault can't log in there, or hands out a wrong password:",
                 rotations.passwords()),
             list(
-                "These static roles are due, so Vault changes their passwords at once. Their clients must read them again:",
+                "These static roles are due, so Vault changes their passwords as soon as it can log in to their database. Their clients must then read them again:",
                 rotations.due()))
         + row("Repair", repair(hasBackup))
         + row("Revoked", revoked())
@@ -86,11 +86,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
   }
 
   private String repair(boolean hasBackup) {
-    if (consequences.rotations().pathsToRecover().isEmpty()) {
+    if (!consequences.rotations().needsRepair()) {
       return "";
     }
     return hasBackup
-        ? "After the restore, the command prints how to bring the present keys and passwords forward from its backup."
+        ? "After the restore, the command prints how to copy the present keys and passwords from its backup."
         : "None. With --no-backup, the present keys and passwords are lost for good.";
   }
 

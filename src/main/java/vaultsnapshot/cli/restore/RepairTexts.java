@@ -1,80 +1,92 @@
 package vaultsnapshot.cli.restore;
 
-import java.net.URI;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
+import java.util.stream.Collectors;
+import java.util.List;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.restore.Consequences;
-import vaultsnapshot.recovery.restore.Review;
-import vaultsnapshot.recovery.snapshot.Lease;
+import vaultsnapshot.recovery.restore.Rotations;
+import java.util.Set;
+import java.util.TreeSet;
+import java.net.URI;
+import static vaultsnapshot.core.text.Printable.shellWord;
 
-/** The steps after a restore that bring Vault into line with its databases and clients. */
-final class RepairTexts {
-  private static final String RESTART =
-      "Finally, restart Vault's clients, such as Vault Agent and your applications, so that they log in again and get new credentials.\n";
+import vaultsnapshot.recovery.restore.Rotations.LostKey;
+import vaultsnapshot.recovery.restore.Rotations.Repair;
 
-  private RepairTexts() {}
+/**
+ * The commands that copy the newer keys and passwords from the backup that a restore has taken.
+ *
+ * @param backup the address or file of the data from before the restore
+ * @param inNamespace whether the user has set {@code VAULT_NAMESPACE}
+ */
+record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNamespace) {
+  private static final String REPLACE = " --overwrite --old-credentials";
 
-  /**
-   * Returns whole lines with the command that brings the newer keys and passwords forward.
-   *
-   * @param backup the address or file of the data from before the restore
-   * @param inNamespace whether the user has set {@code VAULT_NAMESPACE}
-   */
-  static String repair(Review review, URI cluster, Optional<String> backup, boolean inNamespace) {
-    List<String> paths =
-        review.consequences().map(found -> found.rotations().pathsToRecover()).orElse(List.of());
-    if (paths.isEmpty() || backup.isEmpty()) {
-      return "";
-    }
-    return """
-    The snapshot's keys and passwords are older than your ciphertexts and other systems. When all nodes run, bring the newer ones forward:
-      VAULT_ADDR=%s %svault-snapshot recover %s --snapshot %s --overwrite --old-credentials%s
-    That brings the settings of these items forward too. After an attack, don't confirm it before you have read its plan.
-    """
-        .formatted(
-            Printable.shellWord(cluster.toString()),
-            inNamespace ? "VAULT_NAMESPACE= BAO_NAMESPACE= " : "",
-            paths.stream().map(Printable::shellWord).collect(Collectors.joining(" ")),
-            Printable.shellWord(backup.get()),
-            AwsProfileChoice.typedOptions());
+  /** Returns whole lines, or nothing if no repair is needed. */
+  String text() {
+    return safeRepair() + newNamespaces() + replacedVersions();
   }
 
-  /** Returns whole lines about what the clients need. */
-  static String clients(Optional<Consequences> known, boolean listAll) {
-    if (known.isEmpty()) {
-      return RESTART
-          + "Some can't log in by themselves: those with a single-use secret ID, and those with a token that you have created, such as a Vault that this one unseals. Give them new ones.\n";
-    }
-    Consequences consequences = known.get();
-    List<Lease> ended = consequences.ended();
-    if (consequences.isCompared()
-        && ended.isEmpty()
-        && consequences.rotations().due().isEmpty()
-        && consequences.rotations().passwords().isEmpty()
-        && consequences.secretIds().needed().isEmpty()) {
+  private String safeRepair() {
+    if (rotations.pathsToRecover().isEmpty()) {
       return "";
     }
-    ConsequenceTexts texts = new ConsequenceTexts(consequences, listAll);
-    List<String> createdTokens =
-        ended.stream()
-            .filter(lease -> lease.id().startsWith("auth/token/"))
-            .map(Lease::role)
-            .distinct()
-            .sorted()
-            .toList();
-    return RESTART
-        + texts.list(
-            "First give the clients of these roles new secret IDs, because theirs can be used up or newer than the snapshot:",
-            List.copyOf(consequences.secretIds().needed()))
-        + texts.list(
-            "Tokens from these paths have ended, and no login replaces them. Create new ones for their clients:",
-            createdTokens)
-        + (consequences.mayUnsealOthers()
-                && (!createdTokens.isEmpty() || !consequences.isCompared())
-            ? "If this cluster unseals another Vault, check the token of that one's seal before its next restart. It may need a new one.\n"
-            : "");
+    return "The snapshot's keys and passwords are older than your ciphertexts and other systems. When all nodes run, copy the newer ones from the backup:\n"
+        + recover(rotations.pathsToRecover(), REPLACE)
+        + "That copies the settings of these items too. After an attack, don't confirm it before you have read its plan.\n";
+  }
+
+  /** Only OpenBao has namespaces. Each needs its parent. */
+  private String newNamespaces() {
+    List<LostKey> keys = rotations.keys(Repair.IN_NEW_NAMESPACE);
+    if (keys.isEmpty()) {
+      return "";
+    }
+    Set<String> namespaces = new TreeSet<>();
+    keys.forEach(key -> namespaces.addAll(key.missingNamespaces()));
+    return "Some keys are in namespaces that the snapshot doesn't have. If you need them, create these namespaces, and copy the keys' engines:\n"
+        + namespaces.stream().map(this::create).collect(Collectors.joining())
+        + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList(), "");
+  }
+
+  private String create(String namespace) {
+    int slash = namespace.lastIndexOf('/');
+    return line(
+        "bao namespace create %s%s"
+            .formatted(
+                slash < 0 ? "" : "-namespace=" + shellWord(namespace.substring(0, slash)) + " ",
+                shellWord(namespace.substring(slash + 1))));
+  }
+
+  /** A key that was trimmed or created again can be the reason for the restore. */
+  private String replacedVersions() {
+    List<String> paths =
+        rotations.keys(Repair.REPLACES_VERSIONS).stream().map(LostKey::path).toList();
+    if (paths.isEmpty()) {
+      return "";
+    }
+    return "These transit keys were trimmed or created again after the snapshot. Their names now have the snapshot's versions, so newer ciphertexts can't be read. To read those too, copy each newer key under another name:\n"
+        + paths.stream()
+            .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
+            .collect(Collectors.joining())
+        + "If you need only the newer key, replace --to and its path with --overwrite --old-credentials. That deletes the snapshot's versions again.\n";
+  }
+
+  private String recover(List<String> paths, String options) {
+    return line(
+        "vault-snapshot recover %s --snapshot %s%s%s"
+            .formatted(
+                paths.stream().map(Printable::shellWord).collect(Collectors.joining(" ")),
+                shellWord(backup),
+                options,
+                AwsProfileChoice.typedOptions()));
+  }
+
+  private String line(String command) {
+    return "  VAULT_ADDR=%s %s%s\n"
+        .formatted(
+            shellWord(cluster.toString()),
+            inNamespace ? "VAULT_NAMESPACE= BAO_NAMESPACE= " : "",
+            command);
   }
 }

@@ -1,5 +1,7 @@
 package vaultsnapshot.cli.restore;
 
+import vaultsnapshot.recovery.restore.Consequences;
+import vaultsnapshot.recovery.restore.Rotations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -345,7 +347,7 @@ public final class RestoreCommand implements Callable<Integer> {
     context.print(NextSteps.after(plan, result).stripTrailing());
     printRepair(plan, stored);
     if (plan.oldCluster() != OldCluster.RUNS) {
-      printLines(RepairTexts.clients(plan.review().consequences(), listAll));
+      printLines(ClientTexts.clients(plan.review().consequences(), listAll));
     }
     boolean usesBucket =
         !(snapshot instanceof SnapshotFile)
@@ -357,8 +359,12 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void printRepair(RestorePlan plan, Optional<String> backup) {
-    boolean inNamespace = !context.namespace().isEmpty();
-    printLines(RepairTexts.repair(plan.review(), plan.target().address(), backup, inNamespace));
+    Optional<Rotations> rotations = plan.review().consequences().map(Consequences::rotations);
+    if (rotations.isPresent() && backup.isPresent()) {
+      boolean inNamespace = !context.namespace().isEmpty();
+      printLines(
+          new RepairTexts(rotations.get(), plan.target().address(), backup.get(), inNamespace).text());
+    }
   }
 
   private void printLines(String text) {

@@ -167,7 +167,7 @@ public final class RestoreTexts {
 
   private static String lostLogins(RestorePlan plan) {
     if (!plan.isRewritten()) {
-      return "The snapshot's keys, tokens and autopilot settings replace this cluster's own, also its root tokens.";
+      return "The snapshot's keys, tokens and autopilot settings replace this cluster's own, also its root tokens if it has any.";
     }
     return plan.review().access().filter(Access::keepsRootTokens).isPresent()
         ? "This cluster's root tokens stay valid. All its other tokens and logins end, unless the snapshot has them."
@@ -176,7 +176,7 @@ public final class RestoreTexts {
 
   /** Returns what is true of each restore, for a plan that can't name the paths. */
   private static String lostUnseen(TargetCluster target) {
-    return (target.contents().isEmpty()
+    return (target.contents().hasNoEngines()
             ? ""
             : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault never deletes their database and cloud users.\n")
         + "Tokens and secret IDs that were revoked since the snapshot work again.";

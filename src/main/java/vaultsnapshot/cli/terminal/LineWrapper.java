@@ -12,8 +12,12 @@ import java.util.stream.Stream;
 final class LineWrapper {
   private static final int MIN_ROOM = 24;
 
-  /** The part that stays in the first line: an indentation, a list's mark, or a table's columns. */
-  private static final Pattern LEAD = Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\. |");
+  /**
+   * The part that stays in the first line: an indentation, a list's mark, or a table's columns. A
+   * plan's label of nine letters has only one blank behind it.
+   */
+  private static final Pattern LEAD =
+      Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\. |[A-Z][a-z]{8} (?=[A-Z])|");
 
   /** A command ends with its line, or with its closing quote. */
   private static final String COMMAND =

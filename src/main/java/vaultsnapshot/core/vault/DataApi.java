@@ -114,11 +114,25 @@ public record DataApi(
             "?version=" + URLEncoder.encode(version, StandardCharsets.UTF_8)));
   }
 
-  /** Like {@link #list}, but also returns all names below these. Only OpenBao can do that. */
-  public List<String> scan(String path) throws VaultException, InterruptedException {
-    return read(request(VaultOperation.READ_SECRET, path, "?scan=true"))
-        .map(data -> Json.texts(data, "keys"))
-        .orElse(List.of());
+  /** Returns the paths of all namespaces below this one, each with a slash. Only for OpenBao. */
+  public List<String> namespaces() throws VaultException, InterruptedException {
+    try {
+      return read(request(VaultOperation.READ_SECRET, "sys/namespaces", "?scan=true"))
+          .map(data -> Json.texts(data, "keys"))
+          .orElse(List.of());
+    } catch (VaultException refused) {
+      // Many administrators' policies are older than the capability "scan".
+      return listNamespaces("");
+    }
+  }
+
+  private List<String> listNamespaces(String parent) throws VaultException, InterruptedException {
+    List<String> all = new ArrayList<>();
+    for (String child : list(parent + "sys/namespaces")) {
+      all.add(parent + child);
+      all.addAll(listNamespaces(parent + child));
+    }
+    return all;
   }
 
   private Optional<JsonObject> read(VaultRequest request)

@@ -25,6 +25,8 @@ public record ClusterContents(
   private static final Set<String> DEFAULT_TYPES =
       Set.of("system", "cubbyhole", "identity", "token", "agent_registry");
   private static final Set<String> DEFAULT_POLICIES = Set.of("default", "default-ceiling", "root");
+  private static final String ENGINES = "secrets engines";
+  private static final String NAMESPACES = "namespaces";
   private static final int MAX_SHOWN = 3;
 
   static ClusterContents read(VaultSession cluster) throws VaultException, InterruptedException {
@@ -42,18 +44,25 @@ public record ClusterContents(
     }
     Optional<JsonObject> policies = cluster.read(VaultOperation.POLICIES);
     Map<String, List<String>> names = new LinkedHashMap<>();
-    names.put("secrets engines", ownMounts(engines));
+    names.put(ENGINES, ownMounts(engines));
     names.put("login methods", ownMounts(Json.object(mounts, "auth").orElseGet(JsonObject::new)));
     names.put(
         "policies",
         keys(policies).stream().filter(name -> !DEFAULT_POLICIES.contains(name)).toList());
-    names.put("namespaces", keys(cluster.read(VaultOperation.NAMESPACES)));
+    names.put(NAMESPACES, keys(cluster.read(VaultOperation.NAMESPACES)));
     return new ClusterContents(names, policies.isPresent(), engineIds);
   }
 
   /** Returns whether the cluster has only what every new one has. */
   public boolean isEmpty() {
     return complete && names.values().stream().allMatch(List::isEmpty);
+  }
+
+  /** Returns whether it certainly has no secrets engine, and so no database or cloud users. */
+  public boolean hasNoEngines() {
+    return complete
+        && names.getOrDefault(ENGINES, List.of()).isEmpty()
+        && names.getOrDefault(NAMESPACES, List.of()).isEmpty();
   }
 
   /** Returns some names of each kind. */

@@ -60,7 +60,7 @@ public record MountCheck(Map<String, String> silent, List<String> unchecked) {
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
     if (openBao) {
-      namespaces.addAll(cluster.data("").scan("sys/namespaces"));
+      namespaces.addAll(cluster.data("").namespaces());
     }
     return namespaces;
   }

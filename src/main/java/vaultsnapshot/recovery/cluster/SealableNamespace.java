@@ -24,7 +24,7 @@ public record SealableNamespace(String path, List<String> children) {
       return List.of();
     }
     List<String> all =
-        Task.unlessRefused(() -> cluster.data("").scan("sys/namespaces")).orElse(List.of());
+        Task.unlessRefused(() -> cluster.data("").namespaces()).orElse(List.of());
     List<SealableNamespace> found = new ArrayList<>();
     for (String path : all.stream().sorted().toList()) {
       SealableNamespace namespace =

@@ -318,7 +318,7 @@ public final class Restore {
       return;
     }
     throw new ExplainedException(
-        "%s sealed itself while it applied the snapshot, and no other node is active. Its log says why, for example a full disk, a lost leadership, or an audit device that it can't set up. Fix the cause, restart and unseal all nodes, and check the data."
+        "%s sealed itself while it applied the snapshot, and no other node is active. Its log says why, for example an audit device that it can't set up, a lost leadership, or a full disk. Fix the cause, restart and unseal all nodes, and check the data."
             .formatted(target.address()));
   }
 }

@@ -17,13 +17,24 @@ import vaultsnapshot.recovery.restore.SharedSecrets.StoredKey;
  * @param due the static roles whose password Vault changes as soon as it has the snapshot
  */
 public record Rotations(List<LostKey> keys, List<String> passwords, List<String> due) {
+  /** How a key can come back from the backup of the present data. */
+  public enum Repair {
+    /** It takes nothing away that the restore has brought back. */
+    SAFE,
+    /** The same, but its namespace must be created first. */
+    IN_NEW_NAMESPACE,
+    /** It was trimmed or created again, so it would replace versions that the snapshot has. */
+    REPLACES_VERSIONS
+  }
+
   /**
    * A key that only the present data has, or has in these versions.
    *
    * @param versions empty if the whole key disappears
    * @param pathToRecover its own, or that of its engine if that disappears too
+   * @param missingNamespaces its namespace and that one's parents, if the snapshot lacks them
    */
-  public record LostKey(String path, List<Long> versions, String pathToRecover) {}
+  public record LostKey(String path, List<Long> versions, String pathToRecover, List<String> missingNamespaces, Repair repair) {}
 
   /** Returns what a snapshot shows by itself. */
   static Rotations in(SharedSecrets snapshot, Instant now) {
@@ -49,18 +60,37 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
 
   private static Optional<LostKey> lost(String id, StoredKey key, SharedSecrets snapshot) {
     StoredKey old = snapshot.keys().get(id);
+    
     if (old == null) {
       boolean engineStays = snapshot.engines().contains(key.source().folder());
+      List<String> missing = missingNamespaces(key.source().namespace(), snapshot);
       return Optional.of(
-          new LostKey(key.path(), List.of(), engineStays ? key.path() : key.source().enginePath()));
+          new LostKey(key.path(), List.of(), engineStays ? key.path() : key.source().enginePath(), missing,
+              missing.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
     }
     List<Long> versions =
         key.versions().keySet().stream().filter(version -> !has(old, key, version)).toList();
     if (versions.isEmpty()) {
       return Optional.empty();
     }
+    if (!key.source().isTransitKey()) {
+      return Optional.of(new LostKey(key.path(), List.of(), key.path(), List.of(), Repair.SAFE));
+    }
+    boolean replacesVersions =
+        key.trimmedBelow() > old.trimmedBelow()
+            || versions.stream().anyMatch(old.versions()::containsKey);
     return Optional.of(
-        new LostKey(key.path(), key.source().isTransitKey() ? versions : List.of(), key.path()));
+        new LostKey(key.path(), versions, key.path(), List.of(),
+            replacesVersions ? Repair.REPLACES_VERSIONS : Repair.SAFE));
+  }
+
+  private static List<String> missingNamespaces(String namespace, SharedSecrets snapshot) {
+    List<String> missing = new ArrayList<>();
+    for (int end = namespace.indexOf('/'); end > 0; end = namespace.indexOf('/', end + 1)) {
+      missing.add(namespace.substring(0, end));
+    }
+    missing.removeAll(snapshot.namespaces());
+    return missing;
   }
 
   /** The versions below {@code min_decryption_version} are only in the key's archive. */
@@ -86,9 +116,18 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         .toList();
   }
 
-  /** Returns what {@code recover} must bring forward from the backup of the present data. */
+  /** Returns whether the backup of the present data has something that is needed afterwards. */
+  public boolean needsRepair() {
+    return !keys.isEmpty() || !passwords.isEmpty();
+  }
+
+  public List<LostKey> keys(Repair repair) {
+    return keys.stream().filter(key -> key.repair() == repair).toList();
+  }
+
+  /** Returns what one {@code recover} can copy from the backup, without any loss. */
   public List<String> pathsToRecover() {
-    return Stream.concat(keys.stream().map(LostKey::pathToRecover), passwords.stream())
+    return Stream.concat(keys(Repair.SAFE).stream().map(LostKey::pathToRecover), passwords.stream())
         .distinct()
         .toList();
   }

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.restore;
 
+import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
@@ -32,16 +33,22 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
  *
  * @param keys by the IDs of their items, as are the {@code passwords}
  * @param engines the folders of the engines that were read
+ * @param namespaces the paths of the namespaces that were read, without a slash at their end
  */
 record SharedSecrets(
-    Map<String, StoredKey> keys, Map<String, Password> passwords, Set<String> engines) {
+    Map<String, StoredKey> keys,
+    Map<String, Password> passwords,
+    Set<String> engines,
+    Set<String> namespaces) {
   /** The times among an item's credentials. They can change without the password. */
   private static final Pattern TIMES = Pattern.compile(".*(rotation|password_last_set)");
 
   /**
    * @param versions what identifies each version. Only a transit key has several, from 1 on
+   * @param trimmedBelow the versions below this one are deleted for good
    */
-  record StoredKey(String path, RecordName source, TreeMap<Long, String> versions) {}
+  record StoredKey(
+      String path, RecordName source, TreeMap<Long, String> versions, long trimmedBelow) {}
 
   /**
    * @param rotatedAt when Vault has set it, if the item says so
@@ -72,7 +79,8 @@ record SharedSecrets(
                         ? "config"
                         : ""))
             .toList();
-    SharedSecrets secrets = new SharedSecrets(new HashMap<>(), new HashMap<>(), engines.keySet());
+    SharedSecrets secrets = new SharedSecrets(new HashMap<>(), new HashMap<>(), engines.keySet(),
+        snapshot.readableNamespaces().stream().map(path -> path.replaceFirst("/$", "")).collect(Collectors.toSet()));
     RecordNames names = new RecordNames(snapshot);
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
@@ -98,7 +106,8 @@ record SharedSecrets(
     } else if (name.type().isKey() || !name.type().fields().credentials().isEmpty()) {
       ItemPart item = RecordReader.read(name, content.read(), takenAt).getFirst();
       if (name.type().isKey() || engine.isSelfContained()) {
-        keys.put(item.id(), new StoredKey(item.path(), name, versions(item)));
+        long oldest = Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
+        keys.put(item.id(), new StoredKey(item.path(), name, versions(item), Math.max(1, oldest)));
       } else {
         passwords.put(item.id(), password(item));
       }

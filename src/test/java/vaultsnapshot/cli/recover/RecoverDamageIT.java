@@ -297,7 +297,7 @@ final class RecoverDamageIT {
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
         .containsSubsequence(
-            "database/static-roles/fixed: bring back the old",
+            "database/static-roles/fixed: bring back the snapshot's",
             "its password is rotated afterwards");
     assertThat(logsIn(admin, "renamed", 0)).isTrue();
     assertThat(logsIn(admin, "new", 0)).isFalse();

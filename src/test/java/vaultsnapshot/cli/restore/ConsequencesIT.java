@@ -101,6 +101,59 @@ final class ConsequencesIT {
   }
 
   @Test
+  @Tag("openbao-only")
+  void printedRepairKeepsBothKeysOfOneNameAndCreatesNamespaces() throws Exception {
+    admin.post("sys/mounts/transit", Json.of("type", "transit"));
+    String trimmed = encrypt("transit/encrypt/trimmed");
+    String replaced = encrypt("transit/encrypt/replaced");
+    String snapshot = operator.snapshot("old.snap");
+
+    admin.post("transit/keys/trimmed/rotate");
+    admin.post(
+        "transit/keys/trimmed/config",
+        Json.of("min_decryption_version", 2, "min_encryption_version", 2));
+    admin.post("transit/keys/trimmed/trim", Json.of("min_available_version", 2));
+    admin.post("transit/keys/replaced/config", Json.of("deletion_allowed", true));
+    admin.delete("transit/keys/replaced");
+    admin.post("sys/namespaces/late");
+    admin.post("late/sys/namespaces/team");
+    admin.post("late/team/sys/mounts/transit", Json.of("type", "transit"));
+    Map<String, String> ciphertexts =
+        Map.of(
+            "transit/decrypt/trimmed", trimmed,
+            "transit/decrypt/replaced", replaced,
+            "transit/decrypt/trimmed-newer", encrypt("transit/encrypt/trimmed"),
+            "transit/decrypt/replaced-newer", encrypt("transit/encrypt/replaced"),
+            "late/team/transit/decrypt/own", encrypt("late/team/transit/encrypt/own"));
+
+    String screen = operator.type("vault-snapshot restore " + snapshot, true);
+    for (String line : screen.lines().toList()) {
+      if (line.matches(" +VAULT_ADDR=.* (recover|namespace create) .*")) {
+        operator.type(line, true);
+      }
+    }
+
+    ciphertexts.forEach((path, text) -> assertThat(decrypts(path, text)).as(path).isTrue());
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void checksAfterTheRestoreNeedNoScanCapability() {
+    admin.post("sys/namespaces/team");
+    new BaoSetup(admin)
+        .policy(
+            "app",
+            "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
+    Map<String, String> variables = operator.variables();
+    variables.put("VAULT_TOKEN", createToken("1h"));
+    String snapshot = operator.snapshot("old.snap");
+
+    TestCommandLine command = new TestCommandLine(variables);
+    assertThat(command.run(List.of(), "restore", snapshot, "--confirm", HOST)).isZero();
+    assertThat(command.out()).contains("Restored.").doesNotContain("your token can't");
+  }
+
+  @Test
   void planNamesWhatHappensToTokensAndLeases() {
     connectDatabase("leasing");
     DATABASE.query("CREATE ROLE often LOGIN");

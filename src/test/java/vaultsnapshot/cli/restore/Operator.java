@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.restore;
 
+import vaultsnapshot.support.servers.InstalledTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,8 +55,8 @@ record Operator(LocalCluster cluster, Path folder) {
     Map<String, String> variables = variables();
     variables.putAll(Map.of("PATH", System.getenv("PATH"), "TERM", "dumb"));
     String program =
-        "stty cols 1000\nvault-snapshot() { %s \"$@\"; }\n"
-            .formatted(CommandLineProcess.inShell(LocalAws.shared()));
+        "stty cols 1000\nvault-snapshot() { %s \"$@\"; }\nbao() { '%s' \"$@\"; }\n"
+            .formatted(CommandLineProcess.inShell(LocalAws.shared()), InstalledTools.openBao());
     return new Terminal(folder, variables)
         .run(program + command, screen -> answer(screen, hasKeys))
         .replace("\r", "");

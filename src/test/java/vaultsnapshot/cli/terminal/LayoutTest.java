@@ -16,6 +16,8 @@ final class LayoutTest {
   void rowContinuesUnderItsText() {
     assertThat(LineWrapper.wrap("Lost      Everything that was written since the snapshot.", 40))
         .isEqualTo("Lost      Everything that was written\n          since the snapshot.");
+    assertThat(LineWrapper.wrap("Unchecked Everything that was written since the snapshot.", 40))
+        .isEqualTo("Unchecked Everything that was written\n          since the snapshot.");
     assertThat(LineWrapper.wrap("  - Everything that was written since the snapshot.", 40))
         .isEqualTo("  - Everything that was written since\n    the snapshot.");
   }

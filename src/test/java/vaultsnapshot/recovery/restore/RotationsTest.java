@@ -31,6 +31,20 @@ final class RotationsTest {
   }
 
   @Test
+  void repairLeavesOutAKeyThatWouldReplaceTheSnapshotsVersions() {
+    SharedSecrets snapshot = key(Map.of(1L, "a"));
+    assertThat(Rotations.between(snapshot, key(Map.of(2L, "b"), 1), NOW).pathsToRecover())
+        .as("min_decryption_version was raised")
+        .containsExactly(KEY);
+    assertThat(Rotations.between(snapshot, key(Map.of(2L, "b"), 2), NOW).pathsToRecover())
+        .as("trimmed")
+        .isEmpty();
+    assertThat(Rotations.between(snapshot, key(Map.of(1L, "other")), NOW).pathsToRecover())
+        .as("created again")
+        .isEmpty();
+  }
+
+  @Test
   void undoingARestoreNeedsNoRepair() {
     assertThat(lostVersions(Map.of(1L, "a", 2L, "b"), Map.of(1L, "a"))).isEmpty();
     assertThat(between(role("newer", 900, 2000), role("older", 800, 1900)).pathsToRecover())
@@ -54,13 +68,16 @@ final class RotationsTest {
   }
 
   private static SharedSecrets key(Map<Long, String> versions) {
+    return key(versions, 1);
+  }
+
+  private static SharedSecrets key(Map<Long, String> versions, long trimmedBelow) {
     RecordName name =
         new RecordName(
             ItemTable.find("transit", "policy/k"), "", "transit/", "logical/1/", "policy/k");
     return new SharedSecrets(
-        Map.of(KEY, new StoredKey(KEY, name, new TreeMap<>(versions))),
-        Map.of(),
-        Set.of(name.folder()));
+        Map.of(KEY, new StoredKey(KEY, name, new TreeMap<>(versions), trimmedBelow)),
+ Map.of(), Set.of(name.folder()), Set.of(""));
   }
 
   private static Password role(String hash, long rotatedAt, long dueAt) {
@@ -73,8 +90,8 @@ final class RotationsTest {
 
   private static Rotations between(Password snapshot, Password present) {
     return Rotations.between(
-        new SharedSecrets(Map.of(), Map.of(ROLE, snapshot), Set.of()),
-        new SharedSecrets(Map.of(), Map.of(ROLE, present), Set.of()),
+        new SharedSecrets(Map.of(), Map.of(ROLE, snapshot), Set.of(), Set.of("")),
+        new SharedSecrets(Map.of(), Map.of(ROLE, present), Set.of(), Set.of("")),
         NOW);
   }
 }

@@ -43,7 +43,7 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. If the key is lost or another one, follow docs/outage/cluster-lost.md"),
+              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. Two static seals with different keys need different IDs, so give a new cluster another current_key_id. If the key is lost or another one, follow docs/outage/cluster-lost.md"),
           new Hint(
               "snapshot-force",
               "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/outage/cluster-lost.md describes"),

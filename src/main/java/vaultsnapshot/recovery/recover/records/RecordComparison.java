@@ -276,7 +276,7 @@ public final class RecordComparison {
     List<String> remarks = new ArrayList<>();
     if (!credentials.isEmpty()) {
       remarks.add(
-          "bring back the old %s, so that those from after the snapshot may stop working"
+          "bring back the snapshot's %s, so that the present ones may stop working"
               .formatted(enumerate(credentials)));
     }
     if (!then.secretIdFolder().equals(present.secretIdFolder()) && present.secretIdCount() > 0) {
