@@ -6,12 +6,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import vaultsnapshot.core.errors.AwsSettingsError;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Printable;
@@ -24,6 +31,7 @@ import vaultsnapshot.core.text.Printable;
 public final class AwsProfileChoice {
   private static volatile Optional<String> typedProfile = Optional.empty();
   private static volatile Optional<String> typedRegion = Optional.empty();
+  private static Optional<AwsCredentialsProvider> shellCredentials = Optional.empty();
 
   private AwsProfileChoice() {}
 
@@ -80,8 +88,25 @@ public final class AwsProfileChoice {
   }
 
   /**
-   * Returns the credentials. A profile of the option or the file wins over keys in the variables,
-   * and these win over the shell's profile.
+   * Like {@link #credentials}, but gets them at once, so that a login that has expired doesn't look
+   * like a failed request.
+   */
+  public static AwsCredentialsProvider logIn(Optional<String> configured)
+      throws InvalidInputException {
+    AwsCredentialsProvider credentials = credentials(configured);
+    try {
+      credentials.resolveCredentials();
+      return credentials;
+    } catch (SdkException failure) {
+      throw new InvalidInputException(
+          "Settings", AwsSettingsError.explain(failure).orElse(Failures.sentence(failure)));
+    }
+  }
+
+  /**
+   * Returns the credentials, which all clients share. A profile of the option or the file wins over
+   * keys in the variables, these win over the shell's profile, and that wins over this machine's
+   * role.
    *
    * @param configured the profile in samconfig.toml
    */
@@ -89,13 +114,35 @@ public final class AwsProfileChoice {
       throws InvalidInputException {
     Optional<String> chosen = typedProfile.or(() -> configured);
     requireProfile(chosen);
-    if (chosen.isPresent()) {
-      return MfaProfile.credentials(chosen.get());
+    return chosen.isPresent() ? ProfileLogin.of(chosen.get()) : shellCredentials();
+  }
+
+  private static synchronized AwsCredentialsProvider shellCredentials()
+      throws InvalidInputException {
+    if (shellCredentials.isEmpty()) {
+      AwsCredentialsProvider found = findShellCredentials();
+      // A client closes a provider that can be closed, but the next client still needs it.
+      shellCredentials = Optional.of(found::resolveCredentials);
     }
-    if (!shellHasKeys() && MfaProfile.needsCode(shellProfile())) {
-      return MfaProfile.credentials(shellProfile());
+    return shellCredentials.orElseThrow();
+  }
+
+  /** After a profile has failed, the SDK's default chain would go on to this machine's role. */
+  private static AwsCredentialsProvider findShellCredentials() throws InvalidInputException {
+    if (!ProfileChain.of(shellProfile()).hasOwnSource()) {
+      return DefaultCredentialsProvider.builder().build();
     }
-    return DefaultCredentialsProvider.builder().build();
+    AwsCredentialsProvider variables =
+        AwsCredentialsProviderChain.of(
+            SystemPropertyCredentialsProvider.create(),
+            EnvironmentVariableCredentialsProvider.create(),
+            WebIdentityTokenFileCredentialsProvider.create());
+    try {
+      variables.resolveCredentials();
+      return variables;
+    } catch (SdkClientException none) {
+      return ProfileLogin.of(shellProfile());
+    }
   }
 
   /** With a misspelled name, the SDK would go on to this machine's role, in whatever account. */

@@ -6,11 +6,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -18,13 +14,11 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.Profile;
-import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
@@ -40,12 +34,8 @@ import vaultsnapshot.core.text.Printable;
  * Like the AWS CLI, this class asks on the terminal, also if the command's streams are redirected.
  */
 final class MfaProfile implements AwsCredentialsProvider {
-  private static final String SERIAL = "mfa_serial";
   private static final String TERMINAL = "/dev/tty";
   private static final Duration RENEW_BEFORE_END = Duration.ofMinutes(1);
-
-  /** A command has many clients, and AWS accepts each code only once. */
-  private static final Map<String, MfaProfile> BY_NAME = new ConcurrentHashMap<>();
 
   private final Profile profile;
   private final AwsCredentialsProvider source;
@@ -56,35 +46,9 @@ final class MfaProfile implements AwsCredentialsProvider {
     this.source = source;
   }
 
-  /** Returns the credentials of any profile, whether or not it needs a code. */
-  static AwsCredentialsProvider credentials(String name) throws InvalidInputException {
-    if (!needsCode(name)) {
-      return ProfileCredentialsProvider.create(name);
-    }
-    Profile profile = AwsProfileChoice.profiles().profile(name).orElseThrow();
-    AwsCredentialsProvider source = sourceOf(profile);
-    return BY_NAME.computeIfAbsent(name, _ -> new MfaProfile(profile, source));
-  }
-
-  /** Whether the profile's role needs a code, or a role through which the profile reaches it. */
-  static boolean needsCode(String name) throws InvalidInputException {
-    ProfileFile file = AwsProfileChoice.profiles();
-    Set<String> seen = new HashSet<>();
-    boolean needsCode = false;
-    Optional<Profile> next = file.profile(name);
-    while (next.isPresent() && next.get().property(ProfileProperty.ROLE_ARN).isPresent()) {
-      Profile role = next.get();
-      if (!seen.add(role.name())) {
-        // The SDK explains such a circle.
-        return false;
-      }
-      needsCode |= role.property(SERIAL).isPresent();
-      next =
-          role.property(ProfileProperty.SOURCE_PROFILE)
-              .filter(source -> !source.equals(role.name()))
-              .flatMap(file::profile);
-    }
-    return needsCode;
+  /** Returns the credentials of a role that needs a code, or is reached through such a role. */
+  static MfaProfile of(Profile role) throws InvalidInputException {
+    return new MfaProfile(role, sourceOf(role));
   }
 
   private static AwsCredentialsProvider sourceOf(Profile role) throws InvalidInputException {
@@ -97,7 +61,7 @@ final class MfaProfile implements AwsCredentialsProvider {
       };
     }
     if (!source.get().equals(role.name())) {
-      return credentials(source.get());
+      return ProfileLogin.of(source.get());
     }
     return () ->
         AwsBasicCredentials.create(
@@ -107,7 +71,7 @@ final class MfaProfile implements AwsCredentialsProvider {
 
   private static String required(Profile role, String property) {
     return role.property(property)
-        .orElseThrow(() -> failure(role, "has no " + property + ".", Optional.empty()));
+        .orElseThrow(() -> LoginFailure.of(role.name(), "has no " + property + "."));
   }
 
   @Override
@@ -135,7 +99,7 @@ final class MfaProfile implements AwsCredentialsProvider {
         .ifPresent(seconds -> request.durationSeconds(Integer.valueOf(seconds)));
 
     // Without a terminal, the request goes out without a code: not each role insists on one.
-    Optional<String> serial = profile.property(SERIAL);
+    Optional<String> serial = profile.property(ProfileChain.MFA_SERIAL);
     Optional<String> code = serial.flatMap(MfaProfile::askForCode);
     code.ifPresent(typed -> request.serialNumber(serial.orElseThrow()).tokenCode(typed));
     try (StsClient sts =
@@ -152,7 +116,9 @@ final class MfaProfile implements AwsCredentialsProvider {
                   + Printable.shellWord(profile.name())
               : "was refused its role (%s). Check the MFA code. Each code works only once."
                   .formatted(new AwsAnswer(refused).code());
-      throw failure(profile, problem, Optional.of(refused));
+      SdkClientException failure = LoginFailure.of(profile.name(), problem);
+      failure.addSuppressed(refused);
+      throw failure;
     }
   }
 
@@ -178,14 +144,5 @@ final class MfaProfile implements AwsCredentialsProvider {
     } catch (IOException noTerminal) {
       return Optional.empty();
     }
-  }
-
-  private static SdkClientException failure(
-      Profile role, String problem, Optional<AwsServiceException> answer) {
-    InvalidInputException explained =
-        new InvalidInputException(
-            "Settings", Printable.line("The AWS profile '%s' %s".formatted(role.name(), problem)));
-    answer.ifPresent(explained::addSuppressed);
-    return SdkClientException.create(explained.problems().getFirst(), explained);
   }
 }

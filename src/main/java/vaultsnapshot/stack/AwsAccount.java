@@ -61,7 +61,7 @@ public record AwsAccount(String region, Optional<String> profile) {
   /** Returns a client that the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
     S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
-    builder.credentialsProvider(AwsProfileChoice.credentials(profile));
+    builder.credentialsProvider(AwsProfileChoice.logIn(profile));
     return builder.region(Region.of(region)).build();
   }
 
@@ -82,7 +82,7 @@ public record AwsAccount(String region, Optional<String> profile) {
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {
-    builder.credentialsProvider(AwsProfileChoice.credentials(profile));
+    builder.credentialsProvider(AwsProfileChoice.logIn(profile));
     builder
         .region(Region.of(region))
         .httpClientBuilder(AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true));

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
@@ -32,6 +34,12 @@ final class AwsLoginIT {
       <AccessKeyId>ROLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
       <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>
       </Credentials></AssumeRoleResult></AssumeRoleResponse>
+      """;
+  private static final String NO_STACKS = "<Response><Result></Result></Response>";
+  private static final String HOST_ROLE_PATH = "/host-role";
+  private static final String HOST_ROLE =
+      """
+      {"AccessKeyId":"HOST","SecretAccessKey":"s","Token":"t","Expiration":"2999-01-01T00:00:00Z"}
       """;
   private static final String DENIED =
       "<ErrorResponse><Error><Code>AccessDenied</Code></Error></ErrorResponse>";
@@ -71,6 +79,23 @@ final class AwsLoginIT {
             mfa_serial = arn:aws:iam::111122223333:mfa/phone
             source_profile = one
             region = eu-west-3
+            [profile only-region]
+            region = eu-west-1
+            [sso-session company]
+            sso_start_url = https://example.invalid/start
+            sso_region = eu-west-1
+            [profile sso]
+            sso_session = company
+            sso_account_id = 111122223333
+            sso_role_name = backup
+            [profile role-after-sso]
+            role_arn = arn:aws:iam::111122223333:role/admin
+            source_profile = sso
+            [profile refused-role]
+            role_arn = arn:aws:iam::111122223333:role/admin
+            source_profile = one
+            [profile process]
+            credential_process = sh ./process
             """);
     variables.put("PATH", System.getenv("PATH"));
     variables.put("HOME", folder.toString());
@@ -82,10 +107,17 @@ final class AwsLoginIT {
   }
 
   private MockResponse answer(RecordedRequest request) {
+    if (request.getTarget().equals(HOST_ROLE_PATH)) {
+      signatures.add("asked for the host's role");
+      return new MockResponse.Builder().body(HOST_ROLE).build();
+    }
     String authorization = String.valueOf(request.getHeaders().get("Authorization"));
     signatures.add(
         authorization.replaceFirst(".*Credential=(\\w+)/\\d+/([^/]+)/(\\w+).*", "$1 $2 $3"));
     String body = FakeVault.body(request);
+    if (body.contains("Action=ListStacks") || body.contains("Action=DescribeStacks")) {
+      return new MockResponse.Builder().body(NO_STACKS).build();
+    }
     if (!body.contains("Action=")) {
       return new MockResponse.Builder().body(EMPTY_BUCKET).build();
     }
@@ -125,7 +157,7 @@ final class AwsLoginIT {
   void misspelledProfileIsNamed() throws Exception {
     assertThat(run("AWS_PROFILE=onne", "list", ""))
         .contains(
-            "The AWS profile 'onne' of AWS_PROFILE doesn't exist. Your profiles are: admin, one, two",
+            "The AWS profile 'onne' of AWS_PROFILE doesn't exist. Your profiles are: admin, one, ",
             "exit 2");
     assertThat(run("", "status --profile tow --region eu-west-1", ""))
         .contains("'tow' of --profile doesn't exist", "exit 2");
@@ -158,6 +190,92 @@ final class AwsLoginIT {
         .contains(
             "needs an MFA code", "aws configure export-credentials --format env --profile admin")
         .doesNotContain("sso login", "exit 0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "AWS_PROFILE=sso | list | profile 'sso' gives no | run: aws sso login --profile sso",
+        "'' | status --profile role-after-sso | profile 'role-after-sso' gives no | run: aws sso login --profile sso",
+        "AWS_PROFILE=process | status | The vault is locked | credential_process of 'process'",
+        "'' | list --profile process | The vault is locked | credential_process of 'process'",
+        "'' | list --profile only-region | has no credentials | aws configure --profile only-region"
+      })
+  void failedLoginIsNamedAndNothingElseIsTried(
+      String before, String command, String cause, String remedy) throws Exception {
+    process("echo 'The vault is locked' >&2; exit 1");
+
+    String output = run(onHostWithRole() + before, command + " --region eu-west-1", "");
+
+    assertThat(output)
+        .containsOnlyOnce("The AWS profile")
+        .contains(cause, remedy, "exit 2")
+        .doesNotContain("network", "Internal error");
+    assertThat(signatures).isEmpty();
+  }
+
+  @Test
+  void refusedRoleIsNamed() throws Exception {
+    assertThat(run(onHostWithRole() + "AWS_PROFILE=refused-role", "list --region eu-west-1", ""))
+        .contains("'refused-role' gives no credentials: AccessDenied", "exit 2");
+    assertThat(signatures).singleElement().asString().matches("ONE .* sts");
+  }
+
+  @Test
+  void outputOfAProcessIsNotShown() throws Exception {
+    process("echo canarysecretkey");
+
+    assertThat(run("", "list --profile process --region eu-west-1", ""))
+        .contains("isn't valid JSON", "exit 2")
+        .doesNotContain("canary");
+  }
+
+  @Test
+  void profileWithoutASourceLeavesTheHostsRole() throws Exception {
+    assertThat(signedBy(onHostWithRole() + "AWS_PROFILE=only-region", "list"))
+        .containsOnlyOnce("asked for the host's role")
+        .contains("HOST eu-west-1 s3");
+  }
+
+  @Test
+  void processRunsOnceForAllClients() throws Exception {
+    assertThat(runsOfProcessWithKeysUntil("2999-01-01T00:00:00Z")).isOne();
+  }
+
+  @Test
+  void expiredCredentialsAreRenewed() throws Exception {
+    assertThat(runsOfProcessWithKeysUntil("2020-01-01T00:00:00Z")).isGreaterThan(1);
+  }
+
+  /** The command has one client for each of the two Regions. */
+  private int runsOfProcessWithKeysUntil(String expiration) throws Exception {
+    process(
+        """
+        echo >> runs
+        echo '{"Version":1,"AccessKeyId":"PROCESS","SecretAccessKey":"s","Expiration":"%s"}'
+        """
+            .formatted(expiration));
+    Files.writeString(
+        folder.resolve("samconfig.toml"),
+        """
+        [default.deploy.parameters]
+        stack_name = "backups"
+        region = "us-east-2"
+        parameter_overrides = "ClusterName=a CredentialsSecretArn=arn:aws:secretsmanager:us-east-2:444455556666:secret:a"
+        """);
+    assertThat(signedBy("AWS_PROFILE=process AWS_REGION=eu-west-1", "status"))
+        .contains("PROCESS us-east-2 cloudformation", "PROCESS eu-west-1 cloudformation");
+    return Files.readAllLines(folder.resolve("runs")).size();
+  }
+
+  private void process(String script) throws IOException {
+    Files.writeString(folder.resolve("process"), script);
+  }
+
+  private String onHostWithRole() {
+    return "AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:%d%s "
+        .formatted(aws.getPort(), HOST_ROLE_PATH);
   }
 
   private List<String> signedBy(String before, String arguments) throws Exception {

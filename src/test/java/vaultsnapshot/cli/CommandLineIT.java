@@ -246,10 +246,10 @@ final class CommandLineIT {
       assertThat(sts.getRequestCount()).isEqualTo(1);
       environment.put("AWS_PROFILE", "sso");
       assertThat(new CommandLineProcess(folder, environment).run("list").err())
-          .contains("run aws sso login");
+          .contains("run: aws sso login --profile sso");
       environment.put("AWS_PROFILE", "login");
       assertThat(new CommandLineProcess(folder, environment).run("list").err())
-          .contains("You must re-authenticate", "run 'aws login'");
+          .contains("You must re-authenticate", "run: aws login --profile login");
     }
   }
 
