@@ -45,9 +45,9 @@ Parameters:
     ConstraintDescription: "Use letters, digits, dots, dashes and underscores, 63 at most."
   VaultAddr:
     Type: String
-    Description: The https addresses of the cluster's nodes, separated by commas. The function has only IPv4.
+    Description: The https addresses of the cluster's nodes or its gateway, separated by commas. The function has only IPv4.
     MaxLength: 1000
-    AllowedPattern: '^https://[A-Za-z0-9._:\[\]-]+/?(,\s*https://[A-Za-z0-9._:\[\]-]+/?)*$'
+    AllowedPattern: '^https://[A-Za-z0-9._:\[\]-]+(/[A-Za-z0-9._~-]+)*/?(,\s*https://[A-Za-z0-9._:\[\]-]+(/[A-Za-z0-9._~-]+)*/?)*$'
     ConstraintDescription: "Use addresses such as https://vault-1.example.com:8200, separated by commas without blanks."
   CredentialsSecretArn:
     Type: String

@@ -29,7 +29,8 @@ record LoginSecret(AwsAccount account, String id) {
   private static final int MAX_CA_LENGTH = 60_000;
 
   /** The user's client certificate isn't part of it, because it is a person's own credential. */
-  static Secret content(Login.AppRole login, VaultSettings vault) throws InvalidInputException {
+  static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders)
+      throws InvalidInputException {
     return new Secret(
         Json.of(
                 "role_id",
@@ -39,7 +40,9 @@ record LoginSecret(AwsAccount account, String id) {
                 "ca_cert",
                 cas(vault),
                 "tls_server_name",
-                vault.tlsServerName())
+                vault.tlsServerName(),
+                "headers",
+                Optional.of(vault.headers().toJson().value()).filter(_ -> withHeaders))
             .toString());
   }
 
@@ -75,12 +78,12 @@ record LoginSecret(AwsAccount account, String id) {
   }
 
   /** Returns nothing if the content is no login. */
-  Optional<Login> read() throws ExplainedException {
+  Optional<ClusterSecret> read() throws ExplainedException {
     String text =
         SecretStore.text(
             call("GetSecretValue", client -> client.getSecretValue(get -> get.secretId(id))));
     Problems problems = new Problems();
-    return Optional.of(ClusterSecret.read(text, key -> key, problems).login())
+    return Optional.of(ClusterSecret.read(text, key -> key, problems))
         .filter(_ -> problems.found().isEmpty());
   }
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.VaultAddressParser;
@@ -63,18 +64,20 @@ public record Setup(VaultSession admin, VaultSettings vault) {
 
     SnapshotRole role = new SnapshotRole(admin, request.role());
     Set<Part> missing = role.findMissing();
+    boolean hasHeaders = false;
     if (secret.isEmpty()) {
       missing.add(Part.SECRET);
       LoginSecret.cas(vault);
     } else {
-      Optional<Login> login = new LoginSecret(account, secret.get()).read();
-      if (missing.contains(Part.ROLE) || login.isEmpty() || !role.accepts(login.get())) {
+      Optional<ClusterSecret> stored = new LoginSecret(account, secret.get()).read();
+      if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),
             "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are right, follow \"Replace the login\" in docs/login.md. This keeps the secret, and needs no deployment."
                 .formatted(request.role()));
       }
       wanted.put(SamConfig.SECRET, secret.get());
+      hasHeaders = !stored.get().headers().isEmpty();
     }
     role.requirePermissions(missing);
     wanted.entrySet().removeIf(value -> value.getValue().equals(present.get(value.getKey())));
@@ -90,7 +93,8 @@ public record Setup(VaultSession admin, VaultSettings vault) {
             addresses,
             keepsAddresses ? List.of() : findNodes(),
             config.isUsed() ? Map.of() : findShared(config, addresses),
-            wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty());
+            wanted.containsKey("SubnetIds") || !present.getOrDefault("SubnetIds", "").isEmpty(),
+            hasHeaders);
     // Problems of the file must show before anything is created.
     Path file = request.file().toRealPath();
     if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
@@ -139,6 +143,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         admin.read(VaultOperation.NODES).stream()
             .flatMap(status -> Json.objects(status, "nodes").stream())
             .flatMap(node -> parse(Json.text(node, "api_address").orElse("")).stream())
+            .map(admin.vault()::locate)
             .filter(node -> node.getScheme().equals("https") && !vault.addresses().contains(node))
             .filter(node ->
                 !node.toString().contains("[") && (local || !VaultAddressParser.isLoopback(node)))
@@ -205,7 +210,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       tryLogin(login);
       sent = true;
       return new LoginSecret(plan.account(), plan.stack())
-          .create(LoginSecret.content(login, vault), plan.request().cluster());
+          .create(LoginSecret.content(login, vault, plan.hasHeaders()), plan.request().cluster());
     } catch (IOException failure) {
       // Without a clear refusal, AWS may have stored the login. Then the next run needs it.
       if (!sent

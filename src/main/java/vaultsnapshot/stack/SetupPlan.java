@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param nodes more addresses that the user can choose
  * @param shared the addresses of a new stack that another environment has too, with its name
  * @param hasSubnets whether the function will run in subnets
+ * @param hasHeaders whether the secret has headers for a gateway, or will get the user's
  */
 public record SetupPlan(
     SetupRequest request,
@@ -31,7 +32,8 @@ public record SetupPlan(
     List<URI> addresses,
     List<URI> nodes,
     Map<URI, String> shared,
-    boolean hasSubnets) {
+    boolean hasSubnets,
+    boolean hasHeaders) {
   /** The parts of the function's login. */
   public enum Part {
     POLICY,
@@ -55,7 +57,33 @@ public record SetupPlan(
     Map<String, String> changed = new LinkedHashMap<>(parameters);
     changed.put("VaultAddr", join(all));
     return new SetupPlan(
-        request, config, account, missing, secretArn, changed, all, List.of(), shared, hasSubnets);
+        request,
+        config,
+        account,
+        missing,
+        secretArn,
+        changed,
+        all,
+        List.of(),
+        shared,
+        hasSubnets,
+        hasHeaders);
+  }
+
+  /** Returns the same plan, whose new secret also gets the user's headers. */
+  public SetupPlan withHeaders() {
+    return new SetupPlan(
+        request,
+        config,
+        account,
+        missing,
+        secretArn,
+        parameters,
+        addresses,
+        nodes,
+        shared,
+        hasSubnets,
+        true);
   }
 
   public static String join(List<URI> addresses) {

@@ -314,6 +314,8 @@ final class TemplateTest {
       delimiter = '|',
       value = {
         "VaultAddr | https://vault_1.example.com:8200, https://10.0.0.7:8200/ | true",
+        "VaultAddr | https://tools.example.com/vault/,https://a.example.com:8200/b/c | true",
+        "VaultAddr | https://tools.example.com/vault?a=b | false",
         // SAM passes this on if an address follows after a blank.
         "VaultAddr | https://vault-1.example.com:8200, | false",
         "Schedule | cron(55 7-23 * * ? *) | true",

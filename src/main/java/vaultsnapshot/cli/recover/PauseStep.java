@@ -98,7 +98,7 @@ final class PauseStep {
       context.print(
           "To go back, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
               .formatted(
-                  Printable.shellWord(plan.target().address().toString()),
+                  Printable.shellWord(plan.target().addressForCommands().toString()),
                   Printable.shellWord(backup.toString())));
     }
     if (result.failure().isPresent()) {

@@ -36,7 +36,7 @@ final class NextSteps {
       VAULT_ADDR=%s vault-snapshot restore %s%s%s\
     """
         .formatted(
-            word(comparison.target().address()),
+            word(comparison.target().addressForCommands()),
             Printable.shellWord(backup),
             move,
             AwsProfileChoice.typedOptions());
@@ -81,7 +81,7 @@ final class NextSteps {
                 + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
             restarts(comparison, result.nodesToRestart()),
             login(plan),
-            word(comparison.target().address()),
+            word(comparison.target().addressForCommands()),
             comparison.target().program());
   }
 

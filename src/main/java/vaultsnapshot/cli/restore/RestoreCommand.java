@@ -358,7 +358,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private void printRepair(RestorePlan plan, Optional<String> backup) {
     boolean inNamespace = !context.namespace().isEmpty();
-    printLines(RepairTexts.repair(plan.review(), plan.target().address(), backup, inNamespace));
+    printLines(
+        RepairTexts.repair(plan.review(), plan.target().addressForCommands(), backup, inNamespace));
   }
 
   private void printLines(String text) {

@@ -17,6 +17,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.config.VaultVariables;
@@ -96,6 +97,7 @@ public final class SetupCommand implements Callable<Integer> {
               "Add the nodes' addresses? Say no if Lambda can reach only a load balancer.")) {
         plan = plan.withNodes();
       }
+      plan = askAboutHeaders(plan, settings.headers());
       warn(plan, settings);
       if (plan.changesNothing()) {
         context.print("Everything is set up. Nothing was changed.");
@@ -121,6 +123,27 @@ public final class SetupCommand implements Callable<Integer> {
               .formatted(build, options, options, backupOptions(plan.config())));
       return ExitCode.SUCCESS;
     }
+  }
+
+  /** A person's token for a gateway expires, and the backups would stop with it. */
+  private SetupPlan askAboutHeaders(SetupPlan plan, GatewayHeaders headers)
+      throws IOException, InterruptedException {
+    if (headers.isEmpty() || plan.hasHeaders()) {
+      return plan;
+    }
+    if (plan.missing().contains(Part.SECRET)) {
+      context.print("You send these headers: " + String.join(", ", headers.byName().keySet()));
+      if (dryRun) {
+        context.print("Without --dry-run, the command asks whether to copy them into the secret.");
+        return plan;
+      } else if (context.confirms(
+          "Copy them into the secret? Say no if they have a personal token: backups stop when it expires.")) {
+        return plan.withHeaders();
+      }
+    }
+    context.note(
+        "Warning: The function won't send your headers. If it must pass the gateway too, add the key 'headers' to its secret. See docs/gateway.md.");
+    return plan;
   }
 
   /** Unlike SAM, the command {@code backup} doesn't choose the default among several clusters. */

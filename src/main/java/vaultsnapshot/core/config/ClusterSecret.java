@@ -18,7 +18,8 @@ public record ClusterSecret(
     List<X509Certificate> caCertificates,
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
-    Optional<ClientCertificate> clientCertificate) {
+    Optional<ClientCertificate> clientCertificate,
+    GatewayHeaders headers) {
 
   /**
    * Reads a secret. Use the result only if {@code problems} is empty. No problem contains a value
@@ -40,6 +41,7 @@ public record ClusterSecret(
         tlsServerName,
         allowedHosts,
         clientCertificate,
+        headers,
         VaultSettings.Timeouts.DEFAULT);
   }
 }

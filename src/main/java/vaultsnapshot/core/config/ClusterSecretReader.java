@@ -71,6 +71,8 @@ final class ClusterSecretReader {
     JsonElement value = member.getValue();
     if (value.isJsonPrimitive()) {
       value = new JsonPrimitive(value.getAsString());
+    } else if (value.isJsonObject() && key.equals("headers")) {
+      value = new JsonPrimitive(value.toString());
     } else if (value.isJsonArray() && LISTS.contains(key)) {
       value =
           new JsonPrimitive(
@@ -126,7 +128,10 @@ final class ClusterSecretReader {
             .flatMap(host ->
                 HostPattern.read(naming.apply("allowed_hosts"), host.strip(), problems).stream())
             .toList(),
-        clientCertificate(login instanceof Login.Cert));
+        clientCertificate(login instanceof Login.Cert),
+        text("headers")
+            .map(headers -> GatewayHeaders.read(naming.apply("headers"), headers, problems))
+            .orElse(GatewayHeaders.NONE));
   }
 
   private Optional<ClientCertificate> clientCertificate(boolean required) {

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
 
 /**
- * Reads addresses of nodes and load balancers. Every result has a lower-case host, an explicit port
- * and no path, so that different spellings of an address are equal.
+ * Reads addresses of nodes, load balancers and gateways. Every result has a lower-case host, an
+ * explicit port and no slash at its end, so that different spellings of an address are equal.
  */
 public final class VaultAddressParser {
   private static final String VARIABLE = "VAULT_ADDR";
@@ -25,6 +25,14 @@ public final class VaultAddressParser {
   /** Checks only the text, because a DNS server must not decide which host is local. */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1]|\\[0:0:0:0:0:0:0:1]");
+
+  /**
+   * The template allows the same characters. A server would resolve the folders . and .. itself.
+   */
+  private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
+
+  /** People copy these from their browser, or from a curl command. */
+  private static final Pattern PATH_OF_VAULT = Pattern.compile("/v1|/(ui|v1/sys)(/.*)?");
 
   private VaultAddressParser() {}
 
@@ -63,8 +71,11 @@ public final class VaultAddressParser {
     Matcher authority =
         HOST_AND_PORT.matcher(Optional.ofNullable(uri.getRawAuthority()).orElse(""));
     rejectIf(!authority.matches(), "has no valid host and port");
-    String path = uri.getRawPath();
-    rejectIf(!path.isEmpty() && !path.equals("/"), "has a path, which isn't supported");
+    String path = uri.getRawPath().replaceFirst("/+$", "");
+    rejectIf(
+        !PATH.matcher(path).matches(),
+        "has an invalid path. Only names of letters, digits and . _ ~ - are allowed");
+    rejectIf(PATH_OF_VAULT.matcher(path).matches(), "ends with a path of Vault's web page or API");
     String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
     boolean http = scheme.equals("http");
     rejectIf(!http && !scheme.equals("https"), "is not https");
@@ -72,7 +83,8 @@ public final class VaultAddressParser {
     String digits = Optional.ofNullable(authority.group(2)).orElse("");
     int port = digits.isEmpty() ? http ? 80 : 443 : Integer.parseInt(digits);
     rejectIf(port == 0 || port > 65_535, "has a port out of range");
-    return URI.create(scheme + "://" + authority.group(1).toLowerCase(Locale.ROOT) + ":" + port);
+    return URI.create(
+        scheme + "://" + authority.group(1).toLowerCase(Locale.ROOT) + ":" + port + path);
   }
 
   /** Returns the host of an address, also if it contains an underscore. */

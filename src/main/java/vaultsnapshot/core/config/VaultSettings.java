@@ -9,12 +9,13 @@ import java.util.Optional;
 /**
  * The settings for connections to a cluster.
  *
- * @param addresses at least one node or load balancer, each with a port and without a path
+ * @param addresses at least one node, load balancer or gateway, each with a port
  * @param caCertificates the only trusted CAs; if empty, the client trusts the JVM's CAs
  * @param tlsServerName the name that certificates must contain, and that the client sends as SNI.
  *     If empty, this is the host in the address
  * @param allowedHosts more hosts to which the cluster may redirect the client
  * @param clientCertificate for listeners that demand one, and for {@code cert} logins
+ * @param headers are sent with each request
  */
 public record VaultSettings(
     List<URI> addresses,
@@ -23,6 +24,7 @@ public record VaultSettings(
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,
+    GatewayHeaders headers,
     Timeouts timeouts) {
   /**
    * How long a client waits.

@@ -92,6 +92,7 @@ public final class VaultVariables {
             "ca_cert", cas,
             "client_cert", readPem(environment, "VAULT_CLIENT_CERT"),
             "client_key", readPem(environment, "VAULT_CLIENT_KEY"),
+            "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
     return ClusterSecret.read(
         secret.toString(), VaultVariables::variableOf, environment.problems());

@@ -194,7 +194,7 @@ public record DataApi(
               : "If your token has expired, run 'vault login'. Check the path, and that 'vault secrets list' shows its engine. The token must be allowed to read and write the secret, and to read its metadata");
     }
     if (response.status() == 404) {
-      throw response.failure("This answer isn't Vault's. Check VAULT_ADDR");
+      throw response.failure("Check the path, and that 'vault secrets list' shows its engine");
     }
     return response.requireSuccess();
   }

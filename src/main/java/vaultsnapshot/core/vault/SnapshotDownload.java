@@ -29,7 +29,11 @@ public final class SnapshotDownload extends BulkReadInputStream {
     if (response.status() != 200) {
       throw response.read().failure();
     }
-    if (!response.header("Content-Type").orElse("").contains("gzip")) {
+    String type = response.header("Content-Type").orElse("");
+    if (type.contains("html")) {
+      throw VaultOperation.SNAPSHOT.notFromVault(response.address(), "a web page");
+    }
+    if (!type.contains("gzip")) {
       throw VaultOperation.SNAPSHOT.missing(response.address(), "snapshot (application/gzip)");
     }
     this.response = response;

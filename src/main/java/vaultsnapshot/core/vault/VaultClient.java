@@ -125,6 +125,11 @@ public final class VaultClient implements AutoCloseable {
     return sender.trustedHosts().contains(node);
   }
 
+  /** Returns an address that a node reports, with the configured path if it is a gateway's. */
+  public URI locate(URI reported) {
+    return sender.trustedHosts().locate(reported).getFirst();
+  }
+
   /** Returns whether the server's program includes the web page at {@code /ui}. */
   public boolean hasWebPage(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));

@@ -88,6 +88,17 @@ public record TargetCluster(
     return Stream.concat(standbys.values().stream(), Stream.of(active)).toList();
   }
 
+  /**
+   * Returns VAULT_ADDR for printed commands. Behind a gateway or a load balancer, the node's own
+   * address is often out of reach. But a tunnel's port can later lead to another cluster.
+   */
+  public URI addressForCommands() {
+    URI reached = node.address();
+    return VaultAddressParser.isLoopback(reached) && reached.getRawPath().isEmpty()
+        ? address
+        : reached;
+  }
+
   /** Returns the name of the product's command line, for printed commands. */
   public String program() {
     return openBao() ? "bao" : "vault";
@@ -152,6 +163,7 @@ public record TargetCluster(
         .system()
         .leaderAddress(reached)
         .flatMap(TargetCluster::parse)
+        .map(cluster.vault()::locate)
         // Some servers keep the example 127.0.0.1 in their configuration.
         .filter(
             own -> VaultAddressParser.isLoopback(reached) || !VaultAddressParser.isLoopback(own))
@@ -169,8 +181,8 @@ public record TargetCluster(
     Map<String, URI> standbys = new LinkedHashMap<>();
     for (RaftPeer peer : peers) {
       if (!peer.leader()) {
-        standbys.put(
-            peer.nodeId(), known.computeIfAbsent(peer.address(), _ -> withHostOf(peer, active)));
+        URI reported = known.computeIfAbsent(peer.address(), _ -> withHostOf(peer, active));
+        standbys.put(peer.nodeId(), cluster.vault().locate(reported));
       }
     }
     return standbys;

@@ -22,6 +22,7 @@ public final class SecretFuzz {
         "{\"username\":\"u\",\"password\":\"\1\",\"mount\":\"auth/people\"}",
         "{\"method\":\"ldap\",\"username\":\"u\",\"password\":\"\1\"}",
         "{\"method\":\"aws\",\"server_id\":\"s\",\"sts_region\":\"eu-west-1\",\"mount\":\"aws\"}",
+        "{\"token\":\"t\",\"headers\":{\"Cookie\":\"\1\",\"\1\":\"a\"}}",
         "{\"jwt\":\"\1\",\"role\":\"r\"}",
         "\uFEFF{\"roleId\":7,\"SECRET_ID \":\"\1\",\"token\":null,\"allowed_hosts\":[\"a.b\",\"\1\"]}",
         "\"{\\\"VAULT_TOKEN\\\":\\\"\1\\\"}\"",

@@ -49,6 +49,7 @@ final class SettingsTest {
       value = {
         "https://vault_1.example.com:8200 | https://vault_1.example.com:8200",
         "https://[::1]:8200 | https://[::1]:8200",
+        "https://Example.com/Tools/vault-1/ | https://example.com:443/Tools/vault-1",
         "http://localhost | http://localhost:80"
       })
   void addressesAreRead(String address, URI expected) {
@@ -63,7 +64,10 @@ final class SettingsTest {
       value = {
         "vault.example.com:8200 | lacks https:// at its start",
         "10.0.0.7:8200 | lacks https:// at its start",
-        "https://example.com/vault | has a path, which isn't supported",
+        "https://example.com/vault/../wiki | has an invalid path. Only names of letters, digits and . _ ~ - are allowed",
+        "https://example.com/a%2Fb | has an invalid path. Only names of letters, digits and . _ ~ - are allowed",
+        "https://example.com/ui/vault/secrets | ends with a path of Vault's web page or API",
+        "https://example.com/v1/ | ends with a path of Vault's web page or API",
         "https://:8200 | has no valid host and port",
         "https://vault.example.com:65536 | has a port out of range"
       })

@@ -35,13 +35,13 @@ final class DataApiTest {
       delimiter = '|',
       textBlock =
           """
-          200 | <html>Log in</html>         | no readable JSON object 'data'
+          200 | <html>Log in</html>         | doesn't come from Vault
           200 | {"data":{"password":"cut o  | no readable JSON object 'data'
           200 | {"data":null}               | no readable JSON object 'data'
           200 | {"errors":[]}               | no readable JSON object 'data'
           204 | ''                          | no readable JSON object 'data'
-          404 | <html>Not found</html>      | Check VAULT_ADDR
-          404 | {"message":"no such route"} | Check VAULT_ADDR
+          404 | <html>Not found</html>      | doesn't come from Vault
+          404 | {"message":"no such route"} | doesn't come from Vault
           403 | {"errors":["denied"]}       | If your token has expired, run 'vault login'
           403 | {"errors":["invalid token"]} | The token has expired
           """)

@@ -12,6 +12,7 @@ import java.util.Optional;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.tls.HeldCertificate;
 import vaultsnapshot.core.config.ClientCertificate;
+import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.HostPattern;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.ProxySettings;
@@ -48,6 +49,7 @@ public final class TestVaultClient implements AutoCloseable {
         Optional.empty(),
         List.of(),
         Optional.empty(),
+        GatewayHeaders.NONE,
         new VaultSettings.Timeouts(
             Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(20)));
   }
@@ -60,6 +62,7 @@ public final class TestVaultClient implements AutoCloseable {
         Optional.empty(),
         List.of(),
         Optional.empty(),
+        GatewayHeaders.NONE,
         new VaultSettings.Timeouts(Duration.ofSeconds(10), firstByte, stall));
   }
 
@@ -101,6 +104,7 @@ public final class TestVaultClient implements AutoCloseable {
         tlsServerName,
         allowedHosts,
         clientCertificate,
+        settings.headers(),
         settings.timeouts());
   }
 

@@ -52,6 +52,14 @@ public final class InstalledTools {
     return installed("postgresql", "bin/postgres").getParent();
   }
 
+  /** Returns nginx, and skips the test without it. */
+  public static Path nginx() {
+    assumeTrue(
+        Files.isExecutable(pathOf("nginx", "bin/nginx")),
+        "Needs nginx. Install it with: tools/install nginx");
+    return pathOf("nginx", "bin/nginx");
+  }
+
   public static Path zsh() {
     return installed("zsh", "bin/zsh");
   }

@@ -122,7 +122,7 @@ public final class ClusterDiscovery {
       if (!node.leadership().isLeader() && node.leadership().leaderAddress().isPresent()) {
         String leader = node.leadership().leaderAddress().get();
         try {
-          leaders.add(
+          leaders.addAll(
               trustedHosts.checkLeader(
                   VaultOperation.LEADER.at(node.address()), node.address(), leader));
         } catch (VaultException refused) {

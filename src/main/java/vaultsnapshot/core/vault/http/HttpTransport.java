@@ -100,6 +100,7 @@ public final class HttpTransport implements Closeable {
     URI target = URI.create(address + request.path());
     HttpUriRequestBase http = new HttpUriRequestBase(request.operation().method(), target);
     http.setConfig(config(request));
+    settings.headers().byName().forEach((name, value) -> http.addHeader(name, value.value()));
     http.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
     // With require_request_header, Vault Agent and Vault Proxy refuse requests without it.
     http.setHeader("X-Vault-Request", "true");
@@ -116,7 +117,10 @@ public final class HttpTransport implements Closeable {
     try {
       // Unlike the other methods, executeOpen returns before the body is read.
       return new OpenResponse(
-          request, address, http, client.executeOpen(null, http, HttpClientContext.create()));
+          request.hiding(settings.headers().secrets()),
+          address,
+          http,
+          client.executeOpen(null, http, HttpClientContext.create()));
     } catch (IllegalArgumentException invalidStatus) {
       // The HTTP client throws this for status 000.
       throw new ClientProtocolException(invalidStatus);

@@ -32,7 +32,11 @@ public record OpenResponse(
     return entity == null ? InputStream.nullInputStream() : entity.getContent();
   }
 
-  /** Reads the body and closes the response. */
+  /**
+   * Reads the body and closes the response.
+   *
+   * @throws VaultException if a gateway has answered in Vault's place
+   */
   public VaultResponse read() throws IOException {
     try {
       byte[] text = body().readNBytes((MAX_BODY_MIB << 20) + 1);
@@ -40,7 +44,8 @@ public record OpenResponse(
         throw new IOException("the response has more than " + MAX_BODY_MIB + " MiB");
       }
       return new VaultResponse(
-          request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8));
+              request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8))
+          .requireFromVault();
     } finally {
       close();
     }

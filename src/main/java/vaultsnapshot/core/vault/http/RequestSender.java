@@ -4,7 +4,9 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
@@ -26,6 +28,9 @@ public record RequestSender(
     Instant deadline,
     RateLimitWait rateLimitWait) {
   private static final int MAX_ADDRESSES = 4;
+
+  /** If api_addr is a load balancer's, its standbys redirect to it, and it chooses again. */
+  private static final int MAX_REQUESTS_TO_BALANCER = 10;
 
   public VaultSettings settings() {
     return trustedHosts.settings();
@@ -112,7 +117,7 @@ public record RequestSender(
 
   private <T> T followRedirects(URI first, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    Set<URI> visited = new LinkedHashSet<>();
+    List<URI> visited = new ArrayList<>();
     URI address = first;
     while (true) {
       visited.add(address);
@@ -122,7 +127,7 @@ public record RequestSender(
       } catch (VaultException failure) {
         boolean unreachable =
             failure.canRetry() && !failure.unanswered() && failure.getCause() != null;
-        throw unreachable && visited.size() > 1
+        throw unreachable && !address.equals(first)
             ? VaultException.temporary(
                 "%s. %s redirected there. %s"
                     .formatted(failure.getMessage(), first, VaultErrorHints.BALANCER))
@@ -179,32 +184,49 @@ public record RequestSender(
     }
   }
 
-  private URI redirectTarget(OpenResponse response, Set<URI> visited) throws VaultException {
+  private URI redirectTarget(OpenResponse response, List<URI> visited) throws VaultException {
     VaultRequest request = response.request();
     String prefix = request.operation().at(response.address());
     String location = response.header("Location").orElse("");
-    if (response.status() < 307 || !location.endsWith(request.path())) {
-      throw new VaultException(
-          "%sredirects with status %s to something other than Vault. Set VAULT_ADDR to Vault's own address"
-              .formatted(prefix, response.status()));
+    String leader = location.substring(0, Math.max(0, location.length() - request.path().length()));
+    // The address of a login page can end with the request's path too, as a parameter.
+    if (response.status() < 307 || !location.endsWith(request.path()) || leader.contains("?")) {
+      throw request
+          .operation()
+          .notFromVault(
+              response.address(),
+              "a redirect with status %s, probably to a login page".formatted(response.status()));
     }
-    String leader = location.substring(0, location.length() - request.path().length());
-    URI target = checkLeader(prefix, response.address(), leader);
-    if (visited.contains(target) || visited.size() >= MAX_ADDRESSES) {
+    // A gateway can have one path for each node, and the redirect doesn't say which.
+    List<URI> targets = checkLeader(prefix, response.address(), leader);
+    URI target =
+        targets.stream()
+            .filter(one -> !visited.contains(one))
+            .findFirst()
+            .orElse(targets.getLast());
+    Set<URI> addresses = new LinkedHashSet<>(visited);
+    if (target.equals(response.address())) {
+      if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
+        throw VaultException.temporary(
+            "%sonly standbys answer, and they redirect to this same address. %s"
+                .formatted(prefix, VaultErrorHints.BALANCER));
+      }
+    } else if (addresses.contains(target)
+        || (targets.size() == 1 && addresses.size() >= MAX_ADDRESSES)) {
       throw VaultException.temporary(
           "%sthe nodes redirect to each other in a loop (%s). If this lasts, set api_addr of every node to the node's own address"
-              .formatted(prefix, visited));
+              .formatted(prefix, addresses));
     }
     return target;
   }
 
   /**
-   * Returns the leader's address if it is trusted.
+   * Returns the addresses that can lead to the leader, if it is trusted.
    *
    * <p>Only the active node gets requests with tokens. So if it redirects, another node became
    * active, or a load balancer chose a standby. Another attempt can succeed.
    */
-  private URI checkLeader(String prefix, URI node, String leader) throws VaultException {
+  private List<URI> checkLeader(String prefix, URI node, String leader) throws VaultException {
     try {
       return trustedHosts.checkLeader(prefix, node, leader);
     } catch (VaultException refused) {

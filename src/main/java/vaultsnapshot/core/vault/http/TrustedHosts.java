@@ -19,6 +19,9 @@ import vaultsnapshot.core.config.VaultSettings;
  * <p>Trusted hosts are those of the configured addresses and those that match the secret's
  * allowed_hosts. If ca_cert contains a private root CA, every host is trusted, because the
  * connection succeeds only if this CA certified the host.
+ *
+ * <p>A gateway serves other programs at its other paths. So an address with a path is trusted only
+ * if it is configured, and the root of its host and port isn't.
  */
 public record TrustedHosts(VaultSettings settings) {
 
@@ -27,9 +30,10 @@ public record TrustedHosts(VaultSettings settings) {
    *
    * @param prefix the beginning of error messages
    * @param node the node that reports the address
+   * @return the addresses that can lead to the leader, as in {@link #locate}
    * @throws VaultException if the address is invalid or its host isn't trusted
    */
-  public URI checkLeader(String prefix, URI node, String address) throws VaultException {
+  public List<URI> checkLeader(String prefix, URI node, String address) throws VaultException {
     URI leader;
     try {
       leader = VaultAddressParser.parse(address);
@@ -45,16 +49,44 @@ public record TrustedHosts(VaultSettings settings) {
           "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
               .formatted(prefix, leader, node.getScheme()));
     }
-    if (!contains(leader)) {
+    List<URI> located = locate(leader);
+    if (!contains(located.getFirst())) {
       throw new VaultException(
           "%sthe leader %s isn't a trusted host, so nothing was sent there. If it belongs to the cluster, add %s to VAULT_ADDR"
               .formatted(prefix, leader, leader));
     }
-    return leader;
+    return located;
+  }
+
+  /**
+   * Returns where to reach a node that reports this address. Vault's redirects drop the path of its
+   * api_addr, and many clusters have none there. So the root of a configured gateway stands for the
+   * gateway's configured addresses. Any other address stands for itself.
+   */
+  public List<URI> locate(URI reported) {
+    URI address = normalized(reported);
+    List<URI> withPath =
+        settings.addresses().stream()
+            .filter(configured -> configured.toString().startsWith(address + "/"))
+            .toList();
+    boolean isRoot = address.getRawPath().isEmpty() && !settings.addresses().contains(address);
+    return isRoot && !withPath.isEmpty() ? withPath : List.of(reported);
+  }
+
+  private static URI normalized(URI address) {
+    try {
+      return VaultAddressParser.parse(address.toString());
+    } catch (VaultAddressParser.UnusableAddressException unusable) {
+      return address;
+    }
   }
 
   /** Returns whether {@code target} may receive tokens and passwords. */
   public boolean contains(URI target) {
+    URI address = normalized(target);
+    if (!address.getRawPath().isEmpty() || !locate(target).contains(target)) {
+      return settings.addresses().contains(address);
+    }
     if (target.getScheme().equals("http")) {
       return VaultAddressParser.isLoopback(target);
     }

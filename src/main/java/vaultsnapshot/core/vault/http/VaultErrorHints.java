@@ -12,6 +12,10 @@ public final class VaultErrorHints {
   public static final String TUNNEL =
       "VAULT_ADDR is a port on this machine that leads to a standby. Forward it to the active node, on Kubernetes with: kubectl port-forward service/vault-active 8200";
 
+  /** What to change if another server answers in Vault's place. */
+  static final String GATEWAY =
+      "If a gateway before Vault demands a login, set or renew its headers in VAULT_HEADERS (function: headers in the AWS secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway passes this request on";
+
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
       "The token has expired, was revoked, or belongs to another cluster. On the command line, run 'vault login' again";

@@ -89,10 +89,21 @@ public enum VaultOperation {
     return "path \"" + path + "\" { capabilities = [\"" + capabilities + "\"] }";
   }
 
+  /**
+   * Returns the exception for a response of a gateway or another server.
+   *
+   * @param answer what it was, such as "a web page"
+   */
+  public VaultException notFromVault(URI address, String answer) {
+    return new VaultException(
+        "%sthe answer (%s) doesn't come from Vault. %s"
+            .formatted(at(address), answer, VaultErrorHints.GATEWAY));
+  }
+
   /** Returns the exception for a response that lacks {@code data}. */
   public VaultException missing(URI address, String data) {
     return new VaultException(
-        "%sthe response has no %s. Check that the address and port are Vault's API"
+        "%sthe response has no %s. Check that the address and port are Vault's API, and that no gateway answers in its place"
             .formatted(at(address), data));
   }
 }

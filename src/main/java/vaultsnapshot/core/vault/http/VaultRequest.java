@@ -12,7 +12,7 @@ import vaultsnapshot.core.config.Secret;
  * A request that can be sent to any address.
  *
  * @param path the path including {@code /v1}, percent-encoded
- * @param secrets values in the body that no error message may contain
+ * @param secrets values in the body or the headers that no error message may contain
  */
 public record VaultRequest(
     VaultOperation operation,
@@ -38,6 +38,12 @@ public record VaultRequest(
 
   public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
     return new VaultRequest(operation, path, token, Optional.of(json), List.of(bodySecrets));
+  }
+
+  /** Returns the same request with more values that no error message may contain. */
+  VaultRequest hiding(List<Secret> more) {
+    List<Secret> all = Stream.concat(secrets.stream(), more.stream()).toList();
+    return new VaultRequest(operation, path, token, body, all);
   }
 
   /**

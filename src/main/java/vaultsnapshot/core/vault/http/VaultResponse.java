@@ -19,6 +19,23 @@ public record VaultResponse(
   private static final int MAX_ERROR_LENGTH = 1_000;
   private static final Set<Integer> TEMPORARY = Set.of(429, 500, 502, 503, 504);
 
+  /** With these, a gateway asks for a login, or doesn't know the path. */
+  private static final Set<Integer> REFUSALS = Set.of(401, 403, 404, 405, 407);
+
+  /**
+   * Throws if a gateway has answered in Vault's place. Otherwise, its login page could look like a
+   * successful write, and its refusal like a missing policy. The message leaves out the body, which
+   * can repeat the request's headers.
+   */
+  VaultResponse requireFromVault() throws VaultException {
+    boolean isPage = status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
+    boolean isRefusal = REFUSALS.contains(status) && !hasErrors() && !isNotFound();
+    if ((isPage || isRefusal) && request.operation() != VaultOperation.WEB_PAGE) {
+      throw request.operation().notFromVault(address, isPage ? "a web page" : "status " + status);
+    }
+    return this;
+  }
+
   /** Throws the error that the response reports, if any. */
   public VaultResponse requireSuccess() throws VaultException {
     if (status != 200 && status != 204) {
@@ -76,13 +93,15 @@ public record VaultResponse(
    * deleted versions of a secret, the response still has the version's metadata.
    */
   public boolean isNotFound() {
-    return status == 404
-        && json().filter(json -> json.has("errors") || json.has("data")).isPresent();
+    return status == 404 && (hasErrors() || json().filter(json -> json.has("data")).isPresent());
   }
 
   /** Returns whether the error comes from Vault itself, not from a load balancer. */
   public boolean hasErrors() {
-    return json().filter(json -> json.has("errors")).isPresent();
+    // Some gateways have this field too, but with objects in it.
+    return json()
+        .filter(json -> json.has("errors") && Json.objects(json, "errors").isEmpty())
+        .isPresent();
   }
 
   /**

@@ -204,7 +204,7 @@ final class ClusterDiscoveryTest {
     node.answer(HEALTH, text(200, "<html>welcome</html>"));
     assertThatThrownBy(() -> client(node.address()).findActiveNode())
         .is(PERMANENT)
-        .hasMessageContaining("the response has no health status")
+        .hasMessageContaining("the answer (a web page) doesn't come from Vault")
         .hasMessageNotContaining("welcome");
   }
 

@@ -114,7 +114,7 @@ final class RedirectsTest {
   @ValueSource(ints = {301, 302, 303, 304})
   void otherRedirectStatusIsRefused(int status) {
     standby.answer(SNAPSHOT, redirect(status, leader.address() + SNAPSHOT));
-    assertRefused("redirects with status " + status);
+    assertRefused("a redirect with status " + status);
   }
 
   @ParameterizedTest
@@ -123,8 +123,8 @@ final class RedirectsTest {
       value = {
         "https://user:word@127.0.0.1:1/v1/sys/storage/raft/snapshot|has a user name or password in"
             + " it",
-        "https://127.0.0.1:1/v1/sys/raw/core|to something other than Vault",
-        "https://127.0.0.1:1/v1/sys/storage/raft/snapshot?x=1|to something other than Vault",
+        "https://127.0.0.1:1/v1/sys/raw/core|doesn't come from Vault",
+        "https://127.0.0.1:1/v1/sys/storage/raft/snapshot?x=1|doesn't come from Vault",
         "https://127.0.0.1:65536/v1/sys/storage/raft/snapshot|has a port out of range",
         "https:///v1/sys/storage/raft/snapshot|is not a URL",
         "https://bad host/v1/sys/storage/raft/snapshot|is not a URL",
@@ -138,7 +138,7 @@ final class RedirectsTest {
   @Test
   void redirectWithoutAddressIsRefused() {
     standby.answer(SNAPSHOT, new MockResponse.Builder().code(307).build());
-    assertRefused("to something other than Vault");
+    assertRefused("doesn't come from Vault");
   }
 
   @Test

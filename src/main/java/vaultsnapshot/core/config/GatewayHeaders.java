@@ -1,0 +1,89 @@
+package vaultsnapshot.core.config;
+
+import com.google.gson.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+
+/** The HTTP headers that a gateway before Vault demands. Their values are secrets. */
+public record GatewayHeaders(Map<String, Secret> byName) {
+  public static final GatewayHeaders NONE = new GatewayHeaders(Map.of());
+
+  private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+  private static final Pattern VALUE = Pattern.compile("[ -~\\t]*");
+
+  /** The client sets these itself. Vault's own command refuses X-Vault- too. */
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
+
+  /** Hiding a value such as "1" would only make messages unreadable. */
+  private static final int MIN_SECRET_LENGTH = 4;
+
+  private static final Pattern TOKEN_IN_VALUE = Pattern.compile("[^\\s;,=\"]{12,}");
+
+  /**
+   * Reads the format of {@code VAULT_HEADERS}. Use the result only if {@code problems} is empty. No
+   * problem contains a name or a value, because people can swap them.
+   */
+  static GatewayHeaders read(String subject, String text, Problems problems) {
+    Optional<JsonObject> json = Json.handWritten(text);
+    Optional<String> problem =
+        json.isEmpty()
+            ? Optional.of(
+                "isn't a JSON object, or has a name twice. Use for example {\"CF-Access-Client-Id\": \"...\"}")
+            : json.get().keySet().stream()
+                .flatMap(name -> findProblem(name, Json.text(json.get(), name)).stream())
+                .findFirst();
+    if (problem.isPresent()) {
+      problems.add(subject, problem.get());
+      return NONE;
+    }
+    Map<String, Secret> headers = new LinkedHashMap<>();
+    json.orElseThrow()
+        .asMap()
+        .forEach((name, value) -> headers.put(name, new Secret(value.getAsString().strip())));
+    return new GatewayHeaders(headers);
+  }
+
+  private static Optional<String> findProblem(String name, Optional<String> value) {
+    if (!NAME.matcher(name).matches()) {
+      return Optional.of("has an invalid name of a header. Write it without blanks and colons");
+    } else if (RESERVED.matcher(name).matches()) {
+      return Optional.of(
+          "has a header that only the client may set. Remove Host, Connection, Expect, Content-Length, Accept-Encoding, Transfer-Encoding, and those that begin with X-Vault-");
+    } else if (value.filter(text -> VALUE.matcher(text.strip()).matches()).isEmpty()) {
+      return Optional.of("has an invalid value. Each must be one line of ASCII text, in quotes");
+    }
+    return Optional.empty();
+  }
+
+  public boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
+  /** Returns what no message may contain: each value, and the token in one like "Bearer TOKEN". */
+  public List<Secret> secrets() {
+    return byName.values().stream()
+        .map(Secret::value)
+        .filter(value -> value.length() >= MIN_SECRET_LENGTH)
+        .flatMap(value ->
+            Stream.concat(
+                Stream.of(value), TOKEN_IN_VALUE.matcher(value).results().map(MatchResult::group)))
+        .map(Secret::new)
+        .toList();
+  }
+
+  /** Returns the format of {@code VAULT_HEADERS}. */
+  public Secret toJson() {
+    JsonObject json = new JsonObject();
+    byName.forEach((name, value) -> json.addProperty(name, value.value()));
+    return new Secret(json.toString());
+  }
+}

@@ -1,0 +1,80 @@
+package vaultsnapshot.core.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Seed;
+
+final class GatewayHeadersTest {
+  private final Problems problems = new Problems();
+
+  /** The console of Secrets Manager stores each value as a text. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"A\":\"b c\\n\"}", "\"{\\\"A\\\": \\\"b c\\\"}\""})
+  void secretHasAnObjectOrItsText(String headers) {
+    String secret = "{\"token\":\"t\",\"headers\":" + headers + "}";
+    assertThat(ClusterSecret.read(secret, key -> key, problems).headers().byName())
+        .isEqualTo(Map.of("A", new Secret("b c")));
+    assertThat(problems.found()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "Authorization: canary | isn't a JSON object",
+        "{\"Bearer canary\":\"a\"} | has an invalid name",
+        "{\"x-vault-namespace\":\"canary\"} | has a header that only the client may set",
+        "{\"Content-Length\":\"canary\"} | has a header that only the client may set",
+        "{\"A\":\"canary\\r\\nB: c\"} | has an invalid value",
+        "{\"A\":[\"canary\"]} | has an invalid value",
+        "{\"A\":null} | has an invalid value"
+      })
+  void problemNamesTheVariableAndNoValue(String headers, String problem) {
+    Environment environment =
+        VaultVariables.withBaoVariables(Map.of("BAO_ADDR", "https://a", "BAO_HEADERS", headers));
+    VaultVariables.settings(environment);
+    assertThat(environment.problems().found())
+        .singleElement()
+        .asString()
+        .startsWith("BAO_HEADERS " + problem)
+        .doesNotContain("canary");
+  }
+
+  @Test
+  void acceptedHeadersAreSingleLinesThatSurviveTheSecret() {
+    Random random = Seed.random();
+    int accepted = 0;
+    for (int i = 0; i < 2_000; i++) {
+      Problems found = new Problems();
+      String text = Json.of(word(random), word(random)).toString();
+      GatewayHeaders headers = GatewayHeaders.read("headers", text, found);
+      if (found.found().isEmpty()) {
+        accepted++;
+        headers
+            .byName()
+            .forEach((name, value) ->
+                assertThat(name + ": " + value.value()).matches("[!-9;-~]+: [ -~\\t]*"));
+        assertThat(GatewayHeaders.read("headers", headers.toJson().value(), found))
+            .isEqualTo(headers);
+      }
+    }
+    assertThat(accepted).isBetween(100, 1_900);
+  }
+
+  private static String word(Random random) {
+    String letters = "abcdXY-_09 :\"\\\r\n\t\0é";
+    return random
+        .ints(random.nextInt(5), 0, letters.length())
+        .mapToObj(index -> letters.substring(index, index + 1))
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,162 @@
+package vaultsnapshot.core.vault.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.core.config.Explained.PERMANENT;
+import static vaultsnapshot.core.config.Explained.TEMPORARY;
+import static vaultsnapshot.support.fakes.FakeVault.json;
+import static vaultsnapshot.support.fakes.FakeVault.redirect;
+import static vaultsnapshot.support.fakes.LoopbackServer.text;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import mockwebserver3.MockResponse;
+import mockwebserver3.RecordedRequest;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Closeables;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.support.fakes.FakeVault;
+
+/** The answers of gateways that nginx doesn't give in {@code GatewayIT}. */
+final class GatewayTest {
+  private static final String DATA = "/v1/secret/db";
+  private static final String TOKEN = "eyJhbGciOi.canary.signature";
+  private static final MockResponse FOUND = json(200, "{\"data\":{}}");
+
+  @AutoClose private final Closeables closeables = new Closeables();
+  private final FakeVault gateway = closeables.add(FakeVault.startWithoutTls());
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "200 | <html>Sign in, canary</html>",
+        "200 | Sign in, canary",
+        "401 | {\"message\":\"canary\"}",
+        "403 | {\"errors\":[{\"code\":\"canary\"}]}",
+        "403 | ''",
+        "404 | default backend"
+      })
+  void gatewaysAnswerIsNeitherASuccessNorVaultsRefusal(int status, String body) {
+    gateway.answer("/vault" + DATA, text(status, body));
+    DataApi api = api("/vault");
+    assertThat(
+            List.<ThrowingCallable>of(
+                () -> api.write("secret/db", Json.of()),
+                () -> api.delete("secret/db"),
+                () -> api.read("secret/db"),
+                () -> api.tryToRead("secret/db")))
+        .allSatisfy(call ->
+            assertThatThrownBy(call)
+                .is(PERMANENT)
+                .hasMessageContainingAll("doesn't come from Vault", "VAULT_HEADERS")
+                .hasMessageNotContaining("canary"));
+  }
+
+  @Test
+  void redirectToALoginPageIsNamed() {
+    gateway.answer("/vault" + DATA, redirect(307, at("/login?state=canary&next=/vault" + DATA)));
+    assertThatThrownBy(() -> api("/vault").read("secret/db"))
+        .is(PERMANENT)
+        .hasMessageContainingAll("probably to a login page", "VAULT_HEADERS")
+        .hasMessageNotContaining("canary");
+  }
+
+  @Test
+  void errorThatRepeatsAHeaderIsRedacted() {
+    gateway.answer("/vault" + DATA, FakeVault.error(403, "expired: " + TOKEN));
+    assertThatThrownBy(() -> api("/vault").read("secret/db"))
+        .hasMessageContaining("expired: (redacted)");
+  }
+
+  @Test
+  void redirectToTheRootUsesTheConfiguredPath() throws Exception {
+    gateway.answer("/vault" + DATA, redirect(307, at(DATA)), FOUND);
+    assertThat(api("/vault").read("secret/db")).isPresent();
+    assertThat(targets()).containsExactly("/vault" + DATA, "/vault" + DATA);
+  }
+
+  @Test
+  void redirectTriesThePathOfEachNode() throws Exception {
+    gateway.answer("/a" + DATA, redirect(307, at(DATA)));
+    gateway.answer("/b" + DATA, redirect(307, at(DATA)));
+    gateway.answer("/c" + DATA, FOUND);
+    assertThat(api("/a", "/b", "/c").read("secret/db")).isPresent();
+    assertThat(targets()).containsExactly("/a" + DATA, "/b" + DATA, "/c" + DATA);
+  }
+
+  @Test
+  void gatewayWithOnlyStandbysIsNamed() {
+    gateway.answer("/vault" + DATA, redirect(307, at(DATA)));
+    assertThatThrownBy(() -> api("/vault").read("secret/db"))
+        .is(TEMPORARY)
+        .hasMessageContainingAll("only standbys answer", "only to the active node");
+  }
+
+  @Test
+  void otherPathOfTheGatewayGetsNoRequest() {
+    gateway.answer("/vault" + DATA, redirect(307, at("/wiki" + DATA)));
+    assertThatThrownBy(() -> api("/vault").read("secret/db"))
+        .hasMessageContaining("add " + at("/wiki") + " to VAULT_ADDR");
+    assertThat(targets()).containsExactly("/vault" + DATA);
+  }
+
+  /** Each node can have an ingress of its own. */
+  @Test
+  void leaderAtAnotherPortGetsTheHeadersAndNoPath() throws Exception {
+    FakeVault leader = closeables.add(FakeVault.startWithoutTls()).answer(DATA, FOUND);
+    gateway.answer("/vault" + DATA, redirect(307, leader.address() + DATA));
+    assertThat(api("/vault").read("secret/db")).isPresent();
+    assertThat(leader.requests(DATA).getFirst().getHeaders().get("Proxy-Authorization"))
+        .isEqualTo("Bearer " + TOKEN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://tools.example.com, https://tools.example.com:443/vault, false",
+    "https://TOOLS.example.com:443/, https://tools.example.com:443/vault, false",
+    "https://tools.example.com/vault/, https://tools.example.com/vault/, true",
+    "https://tools.example.com/wiki, https://tools.example.com/wiki, false",
+    "https://tools.example.com:8200, https://tools.example.com:8200, true"
+  })
+  void reportedAddressIsLocated(URI reported, URI located, boolean isTrustedAsReported) {
+    TrustedHosts hosts =
+        new TrustedHosts(
+            TestVaultClient.settings(URI.create("https://tools.example.com:443/vault")));
+    assertThat(hosts.locate(reported)).containsExactly(located);
+    assertThat(hosts.contains(reported)).isEqualTo(isTrustedAsReported);
+  }
+
+  private String at(String path) {
+    return gateway.address() + path;
+  }
+
+  private List<String> targets() {
+    return gateway.requests().stream().map(RecordedRequest::getTarget).toList();
+  }
+
+  private DataApi api(String... paths) {
+    Map<String, String> variables =
+        Map.of(
+            "VAULT_ADDR",
+            Stream.of(paths).map(this::at).collect(Collectors.joining(",")),
+            "VAULT_HEADERS",
+            Json.of("Proxy-Authorization", "Bearer " + TOKEN).toString());
+    VaultSettings settings = VaultVariables.settings(new Environment(variables, new Problems()));
+    return closeables.add(new TestVaultClient(settings)).client().data(new Secret("hvs.token"), "");
+  }
+}

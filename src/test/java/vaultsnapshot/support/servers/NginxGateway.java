@@ -1,0 +1,105 @@
+package vaultsnapshot.support.servers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import okhttp3.tls.HeldCertificate;
+
+/**
+ * A real nginx before a cluster. It demands a header, and has the active node at {@code /vault} and
+ * all nodes in turn at {@code /any}. Another program has the rest of the host.
+ */
+public final class NginxGateway implements AutoCloseable {
+  public static final String HEADER = "CF-Access-Client-Secret";
+  public static final String PASSWORD = "gateway-canary-4711";
+
+  /** Without a master, there is only one process to end, and it keeps the user who starts it. */
+  private static final String CONFIGURATION =
+      """
+      daemon off;
+      master_process off;
+      user root;
+      pid nginx.pid;
+      events {}
+      http {
+        access_log off;
+        client_body_temp_path temp;
+        proxy_temp_path temp;
+        fastcgi_temp_path temp;
+        scgi_temp_path temp;
+        uwsgi_temp_path temp;
+        upstream nodes { %s }
+        server {
+          listen 127.0.0.1:%d ssl;
+          ssl_certificate server.pem;
+          ssl_certificate_key server.pem;
+          client_max_body_size 0;
+          proxy_http_version 1.1;
+          proxy_buffering off;
+          proxy_request_buffering off;
+          if ($http_cf_access_client_secret = "") { return 302 /login?next=$uri; }
+          if ($http_cf_access_client_secret != "%s") { return 403; }
+          location /vault/ { proxy_pass %s/; }
+          location /any/ { proxy_pass https://nodes/; }
+          location / {
+            access_log other-program.log;
+            default_type text/html;
+            return 200 "<html>Another program</html>";
+          }
+        }
+      }
+      """;
+
+  private final WorkFolder folder = WorkFolder.temporary("nginx");
+  private final int port = LoopbackPorts.free(1).getFirst();
+
+  /** Returns the address of a path. It is known before the start, so nodes can advertise it. */
+  public URI address(String path) {
+    return URI.create("https://127.0.0.1:" + port + path);
+  }
+
+  public void start(LocalCluster cluster) {
+    HeldCertificate certificate = cluster.ca().serverCertificate();
+    folder.write("server.pem", certificate.certificatePem() + certificate.privateKeyPkcs8Pem());
+    String nodes =
+        cluster.addresses().stream()
+            .map(node -> "server " + node.getAuthority() + ";")
+            .collect(Collectors.joining(" "));
+    folder.write(
+        "nginx.conf", CONFIGURATION.formatted(nodes, port, PASSWORD, cluster.leader().address()));
+    String program = InstalledTools.nginx().toString();
+    List<String> command =
+        List.of(program, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
+    LocalProcess.start("nginx", folder, command, Map.of())
+        .awaitReady(Duration.ofSeconds(30), this::listens);
+  }
+
+  private boolean listens() {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  /** Returns the requests that have passed the gateway, but not to Vault. */
+  public List<String> requestsToOtherProgram() {
+    try {
+      return Files.readAllLines(folder.resolve("other-program.log"));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  @Override
+  public void close() {
+    folder.close();
+  }
+}
