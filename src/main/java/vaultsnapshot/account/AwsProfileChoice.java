@@ -122,7 +122,7 @@ public final class AwsProfileChoice {
     if (shellCredentials.isEmpty()) {
       AwsCredentialsProvider found = findShellCredentials();
       // A client closes a provider that can be closed, but the next client still needs it.
-      shellCredentials = Optional.of(found::resolveCredentials);
+      shellCredentials = Optional.of(() -> found.resolveCredentials());
     }
     return shellCredentials.orElseThrow();
   }

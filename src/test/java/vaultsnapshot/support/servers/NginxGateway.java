@@ -20,43 +20,6 @@ public final class NginxGateway implements AutoCloseable {
   public static final String HEADER = "CF-Access-Client-Secret";
   public static final String PASSWORD = "gateway-canary-4711";
 
-  /** Without a master, there is only one process to end, and it keeps the user who starts it. */
-  private static final String CONFIGURATION =
-      """
-      daemon off;
-      master_process off;
-      user root;
-      pid nginx.pid;
-      events {}
-      http {
-        access_log off;
-        client_body_temp_path temp;
-        proxy_temp_path temp;
-        fastcgi_temp_path temp;
-        scgi_temp_path temp;
-        uwsgi_temp_path temp;
-        upstream nodes { %s }
-        server {
-          listen 127.0.0.1:%d ssl;
-          ssl_certificate server.pem;
-          ssl_certificate_key server.pem;
-          client_max_body_size 0;
-          proxy_http_version 1.1;
-          proxy_buffering off;
-          proxy_request_buffering off;
-          if ($http_cf_access_client_secret = "") { return 302 /login?next=$uri; }
-          if ($http_cf_access_client_secret != "%s") { return 403; }
-          location /vault/ { proxy_pass %s/; }
-          location /any/ { proxy_pass https://nodes/; }
-          location / {
-            access_log other-program.log;
-            default_type text/html;
-            return 200 "<html>Another program</html>";
-          }
-        }
-      }
-      """;
-
   private final WorkFolder folder = WorkFolder.temporary("nginx");
   private final int port = LoopbackPorts.free(1).getFirst();
 
@@ -72,13 +35,51 @@ public final class NginxGateway implements AutoCloseable {
         cluster.addresses().stream()
             .map(node -> "server " + node.getAuthority() + ";")
             .collect(Collectors.joining(" "));
-    folder.write(
-        "nginx.conf", CONFIGURATION.formatted(nodes, port, PASSWORD, cluster.leader().address()));
+    folder.write("nginx.conf", configuration(nodes, cluster.leader().address()));
     String program = InstalledTools.nginx().toString();
     List<String> command =
         List.of(program, "-p", folder.path().toString(), "-e", "stderr", "-c", "nginx.conf");
     LocalProcess.start("nginx", folder, command, Map.of())
         .awaitReady(Duration.ofSeconds(30), this::listens);
+  }
+
+  /** Without a master, there is only one process to end, and it keeps the user who starts it. */
+  private String configuration(String nodes, URI active) {
+    return """
+    daemon off;
+    master_process off;
+    user root;
+    pid nginx.pid;
+    events {}
+    http {
+      access_log off;
+      client_body_temp_path temp;
+      proxy_temp_path temp;
+      fastcgi_temp_path temp;
+      scgi_temp_path temp;
+      uwsgi_temp_path temp;
+      upstream nodes { %s }
+      server {
+        listen 127.0.0.1:%d ssl;
+        ssl_certificate server.pem;
+        ssl_certificate_key server.pem;
+        client_max_body_size 0;
+        proxy_http_version 1.1;
+        proxy_buffering off;
+        proxy_request_buffering off;
+        if ($http_cf_access_client_secret = "") { return 302 /login?next=$uri; }
+        if ($http_cf_access_client_secret != "%s") { return 403; }
+        location /vault/ { proxy_pass %s/; }
+        location /any/ { proxy_pass https://nodes/; }
+        location / {
+          access_log other-program.log;
+          default_type text/html;
+          return 200 "<html>Another program</html>";
+        }
+      }
+    }
+    """
+        .formatted(nodes, port, PASSWORD, active);
   }
 
   private boolean listens() {
@@ -89,10 +90,12 @@ public final class NginxGateway implements AutoCloseable {
     }
   }
 
-  /** Returns the requests that have passed the gateway, but not to Vault. */
+  /** Returns the requests since the last call that have passed the gateway, but not to Vault. */
   public List<String> requestsToOtherProgram() {
     try {
-      return Files.readAllLines(folder.resolve("other-program.log"));
+      List<String> requests = Files.readAllLines(folder.resolve("other-program.log"));
+      folder.write("other-program.log", "");
+      return requests;
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
