@@ -363,7 +363,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (rotations.isPresent() && backup.isPresent()) {
       boolean inNamespace = !context.namespace().isEmpty();
       printLines(
-          new RepairTexts(rotations.get(), plan.target().address(), backup.get(), inNamespace).text());
+          new RepairTexts(rotations.get(), plan.target().addressForCommands(), backup.get(), inNamespace).text());
     }
   }
 
