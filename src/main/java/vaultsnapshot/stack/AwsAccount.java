@@ -61,7 +61,8 @@ public record AwsAccount(String region, Optional<String> profile) {
   /** Returns a client that the caller must close. */
   public S3Client s3(StorageSettings settings) throws InvalidInputException {
     S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
-    builder.credentialsProvider(AwsProfileChoice.logIn(profile));
+    // The first request logs in. Scripts expect a failed login to have that request's exit code.
+    builder.credentialsProvider(AwsProfileChoice.credentials(profile));
     return builder.region(Region.of(region)).build();
   }
 

@@ -210,7 +210,7 @@ final class AwsLoginIT {
 
     assertThat(output)
         .containsOnlyOnce("The AWS profile")
-        .contains(cause, remedy, "exit 2")
+        .contains(cause, remedy, command.startsWith("list") ? "exit 3" : "exit 2")
         .doesNotContain("network", "Internal error");
     assertThat(signatures).isEmpty();
   }
@@ -218,7 +218,7 @@ final class AwsLoginIT {
   @Test
   void refusedRoleIsNamed() throws Exception {
     assertThat(run(onHostWithRole() + "AWS_PROFILE=refused-role", "list --region eu-west-1", ""))
-        .contains("'refused-role' gives no credentials: AccessDenied", "exit 2");
+        .contains("'refused-role' gives no credentials: AccessDenied", "exit 3");
     assertThat(signatures).singleElement().asString().matches("ONE .* sts");
   }
 
@@ -227,7 +227,7 @@ final class AwsLoginIT {
     process("echo canarysecretkey");
 
     assertThat(run("", "list --profile process --region eu-west-1", ""))
-        .contains("isn't valid JSON", "exit 2")
+        .contains("isn't valid JSON", "exit 3")
         .doesNotContain("canary");
   }
 
