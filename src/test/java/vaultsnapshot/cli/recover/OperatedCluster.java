@@ -30,7 +30,11 @@ final class OperatedCluster implements AutoCloseable {
   private int snapshots;
 
   OperatedCluster(int nodes) {
-    cluster = LocalCluster.start(nodes);
+    this(LocalCluster.start(nodes));
+  }
+
+  OperatedCluster(LocalCluster cluster) {
+    this.cluster = cluster;
     variables.put("VAULT_ADDR", cluster.vaultAddress());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());

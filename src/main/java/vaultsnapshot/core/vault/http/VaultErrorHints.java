@@ -37,6 +37,12 @@ public final class VaultErrorHints {
           new Hint(
               "unavailable in namespaces",
               "A proxy adds an X-Vault-Namespace header. Remove it there: snapshots exist only in the root namespace"),
+          new Hint(
+              "refused JSON input due to high complexity",
+              "OpenBao limits each request, by default to 1000 names and values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes"),
+          new Hint(
+              " exceeds allowed ",
+              "Vault limits each request. Increase the listener's setting for this limit, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
           new Hint("is sealed", "Unseal the node"),
           new Hint("i/o timeout", READ_TIMEOUT),
           new Hint("unexpected EOF", READ_TIMEOUT),

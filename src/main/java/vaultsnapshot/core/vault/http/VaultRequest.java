@@ -49,6 +49,9 @@ public record VaultRequest(
         Stream.concat(token.stream(), secrets.stream())
             .map(Secret::value)
             .filter(value -> !value.isEmpty())
+            // A value such as "e" is also in its replacement, so each repetition would double the
+            // text.
+            .distinct()
             .toList();
     String redacted = text;
     for (String value : values) {

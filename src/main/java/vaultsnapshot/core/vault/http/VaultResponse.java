@@ -37,7 +37,9 @@ public record VaultResponse(
 
   /** Returns an exception with Vault's message and a hint. */
   public VaultException failure() {
-    return failure(VaultErrorHints.of(request.operation(), status, errors()));
+    // A short secret, such as "of", can blot out the words by which a hint is found.
+    String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
+    return failure(VaultErrorHints.of(request.operation(), status, errors() + unredacted));
   }
 
   public VaultException failure(String hint) {
