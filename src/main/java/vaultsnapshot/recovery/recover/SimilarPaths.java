@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
@@ -60,7 +61,10 @@ final class SimilarPaths {
     snapshot
         .snapshot()
         .scan(
-            snapshot.all().stream().map(snapshot::folderOf).toList(),
+            Stream.concat(
+                    snapshot.all().stream().map(snapshot::folderOf),
+                    snapshot.workflowFolders().stream())
+                .toList(),
             (key, content) -> {
               RecordName name = names.of(key);
               RecordType.Form form = name.type().form();

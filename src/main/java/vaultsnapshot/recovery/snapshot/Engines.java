@@ -96,6 +96,11 @@ public final class Engines {
         : List.of(folderOf(engine));
   }
 
+  /** Returns the folders of OpenBao's workflows, which lie outside all engines' folders. */
+  public List<String> workflowFolders() {
+    return readable.values().stream().map(home -> home.folder() + Namespace.WORKFLOWS).toList();
+  }
+
   /** Counts the leases of a secrets engine, or the tokens of a login method. */
   public long countLeases(Engine engine) throws IOException {
     AtomicLong leases = new AtomicLong();

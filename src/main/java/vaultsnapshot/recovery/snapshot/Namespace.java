@@ -24,6 +24,9 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class Namespace {
   public static final String LIST = "core/namespaces/";
 
+  /** OpenBao stores them beside {@code sys/}, although its API has them in that engine. */
+  public static final String WORKFLOWS = "workflows/";
+
   private final OpenSnapshot snapshot;
   private final String path;
   private final String folder;
@@ -225,6 +228,11 @@ public final class Namespace {
   /** Returns the policies by their names. */
   public Map<String, JsonObject> policies() throws IOException {
     return read(folder + "sys/policy/", Pattern.compile(".+"));
+  }
+
+  /** Returns OpenBao's workflows by their names. */
+  public Map<String, JsonObject> workflows() throws IOException {
+    return read(folder + WORKFLOWS, Pattern.compile("(?s).+"));
   }
 
   private Map<String, JsonObject> read(String prefix, Pattern keys) throws IOException {

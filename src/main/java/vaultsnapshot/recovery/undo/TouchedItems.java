@@ -76,7 +76,7 @@ final class TouchedItems {
       // The other folders of sys/ can have millions of tokens and leases.
       boolean isSystem = source.folder().endsWith("sys/");
       itemFolders.add(
-          source.folder() + (isSystem ? source.name().replaceFirst("(?s)[/_].*", "") : ""));
+          source.storageFolder() + (isSystem ? source.name().replaceFirst("(?s)[/_].*", "") : ""));
     } else if (form == Form.AUDIT_DEVICES) {
       // OpenBao stores a device that was enabled again under another key.
       partKeys.add(source.key().replaceFirst("audit/.*", "audit"));

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 public record ApiForms(LiveEngine live, Products products) {
   private static final Map<String, Pattern> RECORDS =
       Map.of(
-          "system", Pattern.compile("(?s)(password_)?policy/.+|quotas/config"),
+          "system", Pattern.compile("(?s)(password_)?policy/.+|workflows/.+|quotas/config"),
           "transit", Pattern.compile("(?s)policy/.+"),
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 

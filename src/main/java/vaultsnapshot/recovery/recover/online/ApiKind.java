@@ -22,7 +22,7 @@ public enum ApiKind {
   TRANSIT("keys/"),
   PKI("issuer/", "key/", "roles/", "config/issuers", "config/urls", "config/crl", "config/cluster"),
   IDENTITY("entity/", "group/", "entity-alias/"),
-  SYSTEM("policies/", "quotas/", "mounts/", "auth/", Autopilot.NAME);
+  SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.NAME);
 
   /** Folders, which are empty or end with a slash, and single items. */
   @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.

@@ -26,8 +26,8 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
    * @param target where it goes. Like in {@code cp}, a folder keeps the name of a single item
    */
   public static WantedPath of(String path, Optional<String> target) {
-    String from = spellPolicy(path);
-    String to = target.map(WantedPath::spellPolicy).orElse(from);
+    String from = spell(path);
+    String to = target.map(WantedPath::spell).orElse(from);
     if (from.endsWith("/") && !to.endsWith("/")) {
       to += "/";
     } else if (!from.endsWith("/") && to.endsWith("/")) {
@@ -41,8 +41,11 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return new WantedPath(engine, engine, true);
   }
 
-  /** Policies have two paths in the API, and Vault stores their names in lower case. */
-  private static String spellPolicy(String path) {
+  /** Policies have two paths in the API. Their names and those of workflows are in lower case. */
+  private static String spell(String path) {
+    if (path.startsWith("sys/workflows/manage/")) {
+      return path.toLowerCase(Locale.ROOT);
+    }
     Matcher policy = POLICY.matcher(path);
     if (!policy.matches()) {
       return path;

@@ -34,7 +34,7 @@ public final class ReferenceIndex implements ClusterIds {
 
   public ReferenceIndex(Engines engines) throws IOException {
     Map<String, Engine> byFolder = new HashMap<>();
-    List<String> searched = new ArrayList<>();
+    List<String> searched = new ArrayList<>(engines.workflowFolders());
     for (Engine engine : engines.all()) {
       String folder = engines.folderOf(engine);
       byFolder.put(folder, engine);

@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.products.PolicyText;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.TransitBackups;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
@@ -78,7 +79,6 @@ final class ProductConversion {
     } else if (entry.is("pki", "cel/")
         || entry.is("jwt", "cel/")
         || entry.is("oidc", "cel/")
-        || entry.is("system", "workflows/")
         || entry.is("system", "external-keys/")) {
       leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
     } else if (entry.is("database", "static-role/") && !changes.isRemoved(entry.key())) {
@@ -170,6 +170,8 @@ final class ProductConversion {
       changes.remove(LOCKED_USERS);
       report.addWider(
           "User lockouts are left out, so locked users can log in again", "sys/locked-users");
+    } else if (key.startsWith(Namespace.WORKFLOWS)) {
+      leaveOut(key, "sys/workflows/");
     }
   }
 

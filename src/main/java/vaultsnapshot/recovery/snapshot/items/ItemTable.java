@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /**
@@ -107,6 +108,9 @@ public final class ItemTable {
         noise("(counters|billing)/.*", "counters"),
         json("policy/(.+)", "policies/acl/$1").ignores("Version DataVersion Modified Templated"),
         json("password_policy/(.+)", "policies/password/$1"),
+        json(Namespace.WORKFLOWS + "(.+)", "workflows/manage/$1")
+            .shows("allow_unauthenticated cas_required")
+            .ignores("version"),
         settings("quotas/config", "$0")
             .shows("rate_limit_exempt_paths")
             .withDefaults(

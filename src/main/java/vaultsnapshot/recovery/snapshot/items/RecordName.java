@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.snapshot.items;
 
+import vaultsnapshot.recovery.snapshot.Namespace;
+
 /**
  * What a record's key shows, without decrypting the record.
  *
@@ -13,7 +15,14 @@ public record RecordName(
     RecordType type, String namespace, String enginePath, String folder, String name) {
 
   public String key() {
-    return folder + name;
+    return storageFolder() + name;
+  }
+
+  /** Returns what its key has before its name. Workflows lie outside their engine's folder. */
+  public String storageFolder() {
+    return name.startsWith(Namespace.WORKFLOWS) && folder.endsWith("sys/")
+        ? folder.substring(0, folder.length() - "sys/".length())
+        : folder;
   }
 
   /** Returns the path that the table gives it. Some types have the rest in their content. */

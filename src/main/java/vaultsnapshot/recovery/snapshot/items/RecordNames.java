@@ -59,9 +59,10 @@ public final class RecordNames {
     String home = folders.group("namespace");
     String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
     boolean readable = readableFolders.contains(home);
+    boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS, home.length());
     // Tokens and leases can be told by their names, also where nothing can be decrypted.
     Owner engine =
-        folders.group("engine").equals("sys/")
+        isWorkflow || folders.group("engine").equals("sys/")
             ? new Owner(namespace + "sys/", "system", true, true)
             : byFolder.get(folders.group());
     String folder = engine == null ? home : folders.group();
@@ -71,7 +72,7 @@ public final class RecordNames {
         readable || type.form() == Form.NOISE ? type : ItemTable.LOCKED,
         namespace,
         engine == null ? "sys/raw/" + home : engine.path(),
-        folder,
+        isWorkflow ? home + "sys/" : folder,
         name);
   }
 

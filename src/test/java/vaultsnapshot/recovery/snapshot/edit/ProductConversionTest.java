@@ -61,6 +61,13 @@ final class ProductConversionTest {
     assertThat(report.leftOut()).singleElement().asString().endsWith(": b/issuer/ca, b/roles/user");
   }
 
+  @Test
+  void workflowsAreLeftOutOfVault() {
+    toVault.convertOther("workflows/team/nightly");
+
+    assertThat(report.leftOut()).singleElement().asString().endsWith(": sys/workflows/");
+  }
+
   private void convert(String type, String path, String name, String json) throws IOException {
     JsonObject description = new JsonObject();
     description.addProperty("type", type);

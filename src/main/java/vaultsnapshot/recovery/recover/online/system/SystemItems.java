@@ -28,9 +28,9 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
 /**
- * The items below {@code sys/}: policies, the settings of engines, quotas and autopilot. The pause
- * uses the quotas, and a restore can lose nodes with old settings of autopilot, so neither may come
- * back in a pause.
+ * The items below {@code sys/}: policies, workflows, the settings of engines, quotas and autopilot.
+ * The pause uses the quotas, and a restore can lose nodes with old settings of autopilot, so
+ * neither may come back in a pause.
  */
 public final class SystemItems implements ApiItems {
   private static final String QUOTA_SETTINGS = "quotas/config";
@@ -54,6 +54,9 @@ public final class SystemItems implements ApiItems {
     if (source.touches(Policies.FOLDER)) {
       new Policies(source.live, source.products(), source.home().policies()).read(ifWanted);
     }
+    if (source.touches(Workflows.FOLDER)) {
+      readWorkflows(ifWanted);
+    }
     if (source.touches("quotas/") || source.touches("policies/password/")) {
       readQuotasAndPasswordPolicies(ifWanted);
     }
@@ -67,6 +70,17 @@ public final class SystemItems implements ApiItems {
       JsonObject stored = source.snapshot.snapshot().json(Autopilot.RECORD).orElse(Json.of());
       JsonItem settings = new JsonItem(Autopilot.settings(stored), Fields.ofApi());
       ifWanted.accept(settings.asSettings(Autopilot.NAME, source.live));
+    }
+  }
+
+  private void readWorkflows(Receiver<Item> receiver) throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> stored : source.home().workflows().entrySet()) {
+      receiver.accept(
+          new Item(
+              Workflows.FOLDER + stored.getKey(),
+              target ->
+                  new Workflows(source.live, source.products())
+                      .compare(target, stored.getValue())));
     }
   }
 
@@ -94,12 +108,15 @@ public final class SystemItems implements ApiItems {
     }
   }
 
-  /** Compares a stored policy, password policy or quota, or the settings of quotas. */
+  /** Compares a stored policy, password policy, workflow or quota, or the settings of quotas. */
   public static LiveComparison compare(
       LiveEngine system, Products products, String name, JsonObject stored)
       throws IOException, InterruptedException {
     if (name.startsWith(Policies.FOLDER)) {
       return new Policies(system, products, Map.of()).compareStored(name, stored);
+    }
+    if (name.startsWith(Workflows.FOLDER)) {
+      return new Workflows(system, products).compare(name, stored);
     }
     if (name.startsWith(Quotas.FOLDER)) {
       return compareQuota(system, name, stored, Quotas.pathOf(stored));

@@ -1,0 +1,42 @@
+package vaultsnapshot.recovery.recover.online.system;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.recover.online.item.JsonItem;
+import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.recover.online.item.Products;
+import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.recover.plan.Difference.State;
+import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/** OpenBao's workflows. */
+record Workflows(LiveEngine system, Products products) {
+  static final String FOLDER = "workflows/manage/";
+
+  private static final String VERSION = "version";
+
+  /** The API has the stored fields, and replaces them all. */
+  LiveComparison compare(String target, JsonObject stored)
+      throws IOException, InterruptedException {
+    if (!products.toOpenBao()) {
+      return LiveComparison.of(Difference.because("Only OpenBao has workflows."));
+    }
+    Optional<JsonObject> live = system.read(target);
+    JsonObject wanted = stored.deepCopy();
+    wanted.remove(VERSION);
+    JsonObject body = wanted.deepCopy();
+    // OpenBao refuses the write if the workflow has another version now. -1 means that there is
+    // none.
+    body.addProperty("cas", live.flatMap(now -> Json.wholeNumber(now, VERSION)).orElse(-1L));
+    LiveComparison comparison =
+        new JsonItem(wanted, Fields.ofApi().ignores("path " + VERSION))
+            .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
+    return live.isEmpty() && Json.flag(wanted, "allow_unauthenticated").orElse(false)
+        ? comparison.with(Difference.of(State.MISSING, List.of("it may run without a login")))
+        : comparison;
+  }
+}
