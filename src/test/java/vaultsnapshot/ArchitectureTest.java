@@ -73,6 +73,7 @@ final class ArchitectureTest {
           "recovery.restore",
           "recovery.inspect.diff",
           "recovery.inspect.usage",
+          "recovery.foreign",
           "recovery.cluster",
           "recovery.snapshot.edit",
           "recovery.products",

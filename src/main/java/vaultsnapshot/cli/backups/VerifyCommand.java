@@ -122,15 +122,29 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private Finding verifyAlone() throws IOException, InterruptedException {
-    SelectedSnapshot selected = SnapshotSelector.select(context, chosen.value());
-    try (selected) {
-      VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
-      return new Finding(
-          selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
-    } catch (DamagedArchiveException damaged) {
-      List<String> problems = List.of(damaged.getMessage());
-      return new Finding(selected.location(), selected.sizeBytes(), Optional.empty(), problems);
+    try (SelectedSnapshot selected = SnapshotSelector.find(context, chosen.value())) {
+      try {
+        SnapshotSelector.requirePlain(context, selected);
+      } catch (DamagedArchiveException otherFile) {
+        // It can be a good backup, so people get no verdict. Scripts need their report.
+        if (json) {
+          return failed(selected, otherFile);
+        }
+        throw otherFile;
+      }
+      try {
+        VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
+        return new Finding(
+            selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
+      } catch (DamagedArchiveException damaged) {
+        return failed(selected, damaged);
+      }
     }
+  }
+
+  private static Finding failed(SelectedSnapshot selected, DamagedArchiveException failure) {
+    List<String> problems = List.of(failure.getMessage());
+    return new Finding(selected.location(), selected.sizeBytes(), Optional.empty(), problems);
   }
 
   private List<Finding> verifyStored() throws IOException, InterruptedException {

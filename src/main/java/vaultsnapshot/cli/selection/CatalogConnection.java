@@ -98,7 +98,9 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
       throw unknownSnapshot(address);
     }
     Optional<String> cluster = clusterOf(path.group("key"));
-    if (cluster.isEmpty() && !BucketOverview.looksLikeSnapshot(address)) {
+    if (cluster.isEmpty()
+        && !BucketOverview.looksLikeSnapshot(address)
+        && !BucketOverview.looksPacked(address)) {
       throw unknownSnapshot(address);
     }
     return open(

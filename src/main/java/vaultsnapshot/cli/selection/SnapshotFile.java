@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.core.archive.RepackedFile;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** A snapshot in a local file. */
@@ -21,10 +20,6 @@ public record SnapshotFile(Path path, long sizeBytes, FileTime modified)
   }
 
   public static SnapshotFile select(Path path) throws IOException {
-    Optional<String> advice = RepackedFile.advice(path);
-    if (advice.isPresent()) {
-      throw new ExplainedException(path + " " + advice.get());
-    }
     return new SnapshotFile(path, Files.size(path), Files.getLastModifiedTime(path));
   }
 

@@ -4,13 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.cli.terminal.Deadlines;
-import vaultsnapshot.core.archive.RepackedFile;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.text.Printable;
 
 /** One version of a snapshot in S3. */
 public record SnapshotInBucket(CatalogConnection store, BucketObject version)
@@ -25,19 +22,6 @@ public record SnapshotInBucket(CatalogConnection store, BucketObject version)
               .formatted(store.settings().location(key)));
     }
     return new SnapshotInBucket(store, version.get());
-  }
-
-  /** Selects a snapshot that another tool has stored, and may have packed. */
-  static SnapshotInBucket selectForeign(CatalogConnection store, String key)
-      throws IOException, InterruptedException {
-    SnapshotInBucket snapshot = select(store, key);
-    Optional<String> advice = RepackedFile.advice(snapshot.open(Deadlines.lookUp()), "packed.snap");
-    if (advice.isPresent()) {
-      throw new ExplainedException(
-          "Vault can't read this file until you repair it. First download it:\n  aws s3 cp %s packed.snap\nThe file %s"
-              .formatted(Printable.shellWord(snapshot.location()), advice.get()));
-    }
-    return snapshot;
   }
 
   @Override

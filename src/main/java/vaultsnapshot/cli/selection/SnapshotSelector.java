@@ -8,6 +8,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.foreign.ForeignFile;
 
 /** Finds the snapshot that an argument selects. */
 public final class SnapshotSelector {
@@ -19,8 +20,39 @@ public final class SnapshotSelector {
 
   private SnapshotSelector() {}
 
-  /** Selects a snapshot. The caller closes it. */
+  /** Selects a snapshot, and refuses other files. The caller closes it. */
   public static SelectedSnapshot select(CommandContext context, String argument)
+      throws IOException, InterruptedException {
+    SelectedSnapshot selected = find(context, argument);
+    try {
+      requirePlain(context, selected);
+      return selected;
+    } catch (IOException | InterruptedException failure) {
+      selected.close();
+      throw failure;
+    }
+  }
+
+  /**
+   * Fails if another tool has packed, encrypted or changed the file, or if it is something else.
+   */
+  public static void requirePlain(CommandContext context, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    if (selected instanceof SnapshotInBucket stored && stored.isOurs()) {
+      return;
+    }
+    Optional<ExplainedException> refusal =
+        selected.read(
+            context,
+            "Reading",
+            file -> ForeignFile.refusal(file, selected.location(), Path.of("")));
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  /** Like {@link #select}, without {@link #requirePlain}. */
+  public static SelectedSnapshot find(CommandContext context, String argument)
       throws IOException, InterruptedException {
     Optional<Path> file = SnapshotFile.find(argument);
     if (file.isPresent()) {
@@ -29,7 +61,7 @@ public final class SnapshotSelector {
     CatalogConnection store = CatalogConnection.openFor(context, argument);
     Optional<String> foreign = CatalogConnection.foreignKey(argument);
     return foreign.isPresent()
-        ? SnapshotInBucket.selectForeign(store, foreign.get())
+        ? SnapshotInBucket.select(store, foreign.get())
         : SnapshotInBucket.select(store, name(context, store, argument).key());
   }
 

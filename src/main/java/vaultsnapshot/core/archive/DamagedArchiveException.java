@@ -22,6 +22,17 @@ public final class DamagedArchiveException extends ExplainedException {
     this.brokeOff = brokeOff;
   }
 
+  private DamagedArchiveException(String message, boolean canRetry) {
+    super(message, canRetry, null);
+    this.problem = message;
+    this.brokeOff = false;
+  }
+
+  /** Returns the failure of a file that isn't a snapshot as it is, but needn't be damaged. */
+  public static DamagedArchiveException ofOtherFile(String message) {
+    return new DamagedArchiveException(message, false);
+  }
+
   /**
    * Returns the failure of an archive that no new download can fix.
    *

@@ -13,9 +13,9 @@ import java.util.Arrays;
  * @param sizeBytes the size of the member's content
  * @param time when the member was written; 1970 if the header doesn't say it
  */
-record TarHeader(String name, char type, long sizeBytes, Instant time) {
-  static final int BLOCK_BYTES = 512;
-  static final char REGULAR = '0';
+public record TarHeader(String name, char type, long sizeBytes, Instant time) {
+  public static final int BLOCK_BYTES = 512;
+  public static final char REGULAR = '0';
   static final char PAX = 'x';
 
   private static final int CHECKSUM = 148;
@@ -27,7 +27,7 @@ record TarHeader(String name, char type, long sizeBytes, Instant time) {
    * @param part the part of the archive that follows, for error messages
    * @throws DamagedArchiveException if the checksum or a field is wrong
    */
-  static TarHeader parse(byte[] block, String part) throws DamagedArchiveException {
+  public static TarHeader parse(byte[] block, String part) throws DamagedArchiveException {
     long expected = octal(block, CHECKSUM, CHECKSUM_BYTES, part, "checksum");
     long actual = (long) CHECKSUM_BYTES * ' ';
     for (int index = 0; index < block.length; index++) {
@@ -58,7 +58,7 @@ record TarHeader(String name, char type, long sizeBytes, Instant time) {
   }
 
   /** Returns whether {@code block} contains only zeros, which marks the end of an archive. */
-  static boolean isZero(byte[] block) {
+  public static boolean isZero(byte[] block) {
     return Arrays.equals(block, new byte[block.length]);
   }
 

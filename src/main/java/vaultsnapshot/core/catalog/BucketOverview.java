@@ -15,6 +15,9 @@ import vaultsnapshot.core.s3.BucketException;
  * @param complete whether all folders were read
  */
 public record BucketOverview(List<String> clusters, List<String> foreignKeys, boolean complete) {
+  private static final String PACKED =
+      "\\.(gz|zip|xz|zst|bz2|lz4|7z|tar|tgz|gpg|pgp|asc|age|enc|b64)";
+
   /** Each folder needs one request. */
   private static final int MAX_FOLDERS = 30;
 
@@ -38,7 +41,12 @@ public record BucketOverview(List<String> clusters, List<String> foreignKeys, bo
 
   /** Returns whether a key or an address ends as those of any tool's snapshots do. */
   public static boolean looksLikeSnapshot(String key) {
-    return key.matches("(?s).*\\.snap(shot)?(\\.(gz|zip|xz|zst|bz2))?");
+    return key.matches("(?s).*\\.snap(shot)?(" + PACKED + ")*");
+  }
+
+  /** Returns whether a key has the ending of an archive or of an encrypted file. */
+  public static boolean looksPacked(String key) {
+    return key.matches("(?s).*" + PACKED);
   }
 
   /** Returns the cluster if there certainly is no other one. */

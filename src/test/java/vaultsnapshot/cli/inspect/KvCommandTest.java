@@ -78,10 +78,11 @@ final class KvCommandTest {
   }
 
   @Test
-  void verificationEndsWithItsVerdict() {
+  void verificationEndsWithItsVerdict(@TempDir Path folder) throws IOException {
     cli.run(List.of(), "verify", FILE);
     assertThat(cli.err()).isEqualTo("Passed: 1 snapshot, complete and undamaged.\n");
-    cli.run(List.of(), "verify", "pom.xml");
+    byte[] start = Arrays.copyOf(Files.readAllBytes(Path.of(FILE)), 1_000);
+    cli.run(List.of(), "verify", Files.write(folder.resolve("cut.snap"), start).toString());
     assertThat(cli.err()).startsWith("Failed: 1 of 1 snapshot.");
   }
 
@@ -289,7 +290,7 @@ final class KvCommandTest {
 
   @Test
   void missingSpaceIsReportedBeforeTheSnapshotIsRead(@TempDir Path folder) throws IOException {
-    Path large = folder.resolve("large.snap");
+    Path large = Files.copy(Path.of(FILE), folder.resolve("large.snap"));
     try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
       // The file uses no space.
       file.setLength(8_000_000_000_000L);

@@ -1,0 +1,195 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * What people take for a snapshot, by its first bytes. The first row that matches counts. In the
+ * patterns, each character is a byte.
+ */
+enum Format {
+  TERMINAL(
+      "(?=" + Format.TEXT + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
+      "a terminal's output, as of 'ssh -t' or 'kubectl exec -t', with changed line ends",
+      Kind.MANGLED),
+  CONSUL(
+      "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
+      "a snapshot of Consul",
+      Kind.UNUSABLE,
+      "If Consul was Vault's storage, restore it with 'consul snapshot restore'."),
+  SNAPSHOT(
+      "meta\\.json\\x00(?>.*?(?=state\\.bin\\x00|SHA256SUMS|\\z))(?!SHA)",
+      "a complete snapshot",
+      Kind.SNAPSHOT),
+  GZIP("\\x1f\\x8b", "a gzip file", Kind.PACKED),
+  ENCRYPTED_ZIP(
+      "PK\\x03\\x04..[\\x01\\x03\\x09\\x0b]",
+      "a zip archive with a password",
+      Kind.ENCRYPTED,
+      "Unpack it."),
+  ZIP("PK\\x03\\x04", "a zip archive", Kind.PACKED),
+  TAR(".{257}ustar", "a tar archive", Kind.PACKED),
+  XZ("\\xfd7zXZ", "an xz file", Kind.PACKED, "", "xz -d"),
+  ZSTD("\\(\\xb5/\\xfd", "a zstd file", Kind.PACKED, "", "zstd -d"),
+  BZIP2("BZh[1-9]", "a bzip2 file", Kind.PACKED, "", "bzip2 -d"),
+  LZ4("\\x04\"M\\x18", "an lz4 file", Kind.PACKED, "", "lz4 -dc"),
+  SEVEN_ZIP("7z\\xbc\\xaf", "a 7-Zip archive", Kind.PACKED, "Unpack it."),
+  GIT_LFS(
+      "version https://git-lfs\\.github\\.com/",
+      "a pointer to a file in Git LFS",
+      Kind.PACKED,
+      "To get that file, run 'git lfs pull' in its repository."),
+  STATE(
+      "[\\x80-\\xff]{0,3}[\\x01-\\x7f]\\n[\\x01-\\x7f](audit|auth|core)/",
+      "state.bin, which is only a part of a snapshot",
+      Kind.UNUSABLE,
+      Format.FOUR_FILES),
+  BOLT(
+      ".{16}\\xed\\xda\\x0c\\xed",
+      "a BoltDB database, such as a node's vault.db or raft.db",
+      Kind.UNUSABLE,
+      "Vault can't restore it. If you have the node's whole data folder, follow docs/outage/quorum-lost.md."),
+  // Without the loopback, gpg can't ask for a passphrase while it reads from standard input.
+  GPG(
+      "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
+      "data that gpg has encrypted",
+      Kind.ENCRYPTED,
+      "",
+      "gpg --pinentry-mode loopback --decrypt"),
+  // The file has neither the cipher nor the way from the password to the key.
+  OPENSSL(
+      "Salted__",
+      "data that 'openssl enc' has encrypted",
+      Kind.ENCRYPTED,
+      "To decrypt it, add -d to the command that has encrypted it. Keep its cipher and its options, such as -a, -pbkdf2, -iter and -md."),
+  CMS(
+      "-----BEGIN (CMS|PKCS7)|MIME-Version:.*pkcs7-mime|0.{1,5}\\x06\\x09\\*\\x86H\\x86\\xf7\\r\\x01\\x07\\x03",
+      "data that 'openssl smime' or 'openssl cms' has encrypted",
+      Kind.ENCRYPTED,
+      "Decrypt it with that command's option -decrypt and your private key."),
+  AGE(
+      "age-encryption\\.org/|-----BEGIN AGE ENCRYPTED",
+      "data that age has encrypted",
+      Kind.ENCRYPTED,
+      "Decrypt it with 'age --decrypt', and your identity file or passphrase."),
+  // The second byte of a gzip file isn't ASCII, so each encoding changes it.
+  RECODED(
+      "(\\xef\\xbb\\xbf)?\\x1f(\\?|[\\xc2-\\xef][\\x80-\\xbf]{1,2})\\x08|(\\xff\\xfe)?\\x1f\\x00..\\x08\\x00",
+      "a gzip file that was saved as text, for example by PowerShell's '>'",
+      Kind.UNUSABLE,
+      "That usually loses data for good. Copy the original again as a binary file, or use another snapshot."),
+  AFTER_TEXT(
+      Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a program's output with text in front", Kind.MANGLED),
+  // PowerShell writes UTF-16, which has a zero after each of these characters.
+  BASE64(
+      Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
+      "base64 text",
+      Kind.PACKED),
+  EMPTY("\\z", "empty", Kind.OTHER, "The program that wrote it has probably failed."),
+  JSON(
+      Format.MARK + "\\s*[{\\[][\\s\\x00]*[\"{]",
+      "JSON, such as an error message that curl has saved, or an export of secrets",
+      Kind.OTHER,
+      Format.READ_IT),
+  HTML(
+      Format.MARK + "\\s*<\\x00?[!?A-Za-z]",
+      "HTML or XML, such as a login page or an error message of S3",
+      Kind.OTHER,
+      Format.READ_IT),
+  PLAIN_TEXT(Format.TEXT + "++\\z", "text, such as an error message", Kind.OTHER, Format.READ_IT),
+  UNKNOWN(
+      "",
+      "data in an unknown format",
+      Kind.OTHER,
+      "If your backup script has encrypted or packed it, undo that. Otherwise it is damaged, or isn't a snapshot.");
+
+  /** Has a snapshot's {@code meta.json}, which is shorter than 8 KiB, and what follows it. */
+  static final int START_BYTES = 16 << 10;
+
+  static final String FOUR_FILES =
+      "A snapshot is a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
+
+  private static final String TEXT = "[\\s\\e\\x20-\\xff]";
+
+  /** The byte order mark of UTF-8 or UTF-16, if there is one. */
+  private static final String MARK = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
+
+  private static final String READ_IT = "Read it to see what it is.";
+
+  /** In an archive, the file of the latest kind counts. */
+  enum Kind {
+    /** Unpacking it has failed. */
+    BROKEN,
+    /** Has nothing to do with a snapshot. */
+    OTHER,
+    /** Is a backup or a part of one, but no snapshot can be made of it. */
+    UNUSABLE,
+    ENCRYPTED,
+    PACKED,
+    /** Was changed on its way, but that can be undone. */
+    MANGLED,
+    SNAPSHOT
+  }
+
+  private final Pattern signature;
+  final String description;
+  final Kind kind;
+  final String advice;
+
+  /** Reads such a file and writes its content. Only for formats that this code can't open. */
+  final String filter;
+
+  Format(String signature, String description, Kind kind) {
+    this(signature, description, kind, "");
+  }
+
+  Format(String signature, String description, Kind kind, String advice) {
+    this(signature, description, kind, advice, "");
+  }
+
+  Format(String signature, String description, Kind kind, String advice, String filter) {
+    this.signature = Pattern.compile(signature, Pattern.DOTALL);
+    this.description = description;
+    this.kind = kind;
+    this.advice = advice;
+    this.filter = filter;
+  }
+
+  static Format of(byte[] start) {
+    byte[] content = gunzip(start);
+    return Stream.of(values())
+        .filter(row -> row.matcher(row == CONSUL || row == SNAPSHOT ? content : start).lookingAt())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns how many bytes the signature of this format has matched. */
+  int lengthIn(byte[] start) {
+    Matcher match = matcher(start);
+    return match.lookingAt() ? match.end() : 0;
+  }
+
+  private Matcher matcher(byte[] start) {
+    return signature.matcher(new String(start, StandardCharsets.ISO_8859_1));
+  }
+
+  /** Returns as much as can be unpacked, which is nothing if it isn't a gzip file. */
+  private static byte[] gunzip(byte[] start) {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {
+      for (int next; content.size() < START_BYTES && (next = in.read()) >= 0; ) {
+        content.write(next);
+      }
+    } catch (IOException endOfStart) {
+      // The beginning is enough.
+    }
+    return content.toByteArray();
+  }
+}

@@ -1,0 +1,156 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.recovery.foreign.Format.Kind;
+
+/**
+ * Opens the layers of a file, as the printed command would, and verifies the snapshot inside. So a
+ * command is printed only if all that can be seen of the file is intact. It stores nothing.
+ *
+ * @param newFolder a name that the command may use for a folder
+ */
+record Layers(String newFolder) {
+  /** An archive can contain itself. */
+  private static final int MAX_DEPTH = 8;
+
+  /** Returns nothing for a plain snapshot, also if it is damaged. */
+  Optional<Finding> examine(InputStream file) throws IOException {
+    InputStream in = buffer(file);
+    byte[] start = peek(in);
+    Format format = Format.of(start);
+    if (format == Format.SNAPSHOT) {
+      return Optional.empty();
+    }
+    Finding found = open(format, start, in, 0);
+    // This is also what a snapshot with a damaged beginning looks like.
+    return format == Format.GZIP && found.kind() == Kind.BROKEN
+        ? Optional.empty()
+        : Optional.of(found);
+  }
+
+  private Finding examine(InputStream content, int depth) throws IOException {
+    InputStream in = buffer(content);
+    byte[] start = peek(in);
+    return open(depth > MAX_DEPTH ? Format.UNKNOWN : Format.of(start), start, in, depth);
+  }
+
+  private Finding open(Format format, byte[] start, InputStream in, int depth) throws IOException {
+    try {
+      return switch (format) {
+        case SNAPSHOT -> verify(in);
+        case GZIP -> {
+          try (InputStream content = new GZIPInputStream(in)) {
+            yield unwrap(format, content, depth).after("gunzip");
+          }
+        }
+        case BASE64 ->
+            unwrap(format, Base64.getDecoder().wrap(new SievedBytes(in, Layers::isBase64)), depth)
+                .after("LC_ALL=C tr -cd 'A-Za-z0-9+/='", "base64 -d");
+        case TERMINAL ->
+            unwrap(format, new SievedBytes(in, (one, next) -> one != '\r' || next != '\n'), depth)
+                .after("perl -C0 -pe 's/\\r\\n/\\n/'");
+        case AFTER_TEXT -> {
+          int length = format.lengthIn(start);
+          in.skipNBytes(length);
+          yield unwrap(format, in, depth).after("tail -c +" + (length + 1));
+        }
+        case TAR -> openTar(in, depth).inside(format);
+        // unzip can't read a pipe.
+        case ZIP -> (depth == 0 ? openZip(in, depth) : openZip(in, depth).byHand()).inside(format);
+        default -> Finding.of(format);
+      };
+    } catch (IOException failure) {
+      if (isOutage(failure)) {
+        throw failure;
+      }
+      return Finding.withoutCommand(
+          format.description + ", but unpacking it fails",
+          Kind.BROKEN,
+          "It is probably incomplete or damaged. Copy it again, or use another snapshot.");
+    }
+  }
+
+  /** Returns whether a failure says nothing about the file. */
+  private static boolean isOutage(IOException failure) {
+    return failure instanceof InterruptedIOException
+        || failure instanceof ClosedChannelException
+        || (failure instanceof ExplainedException && !(failure instanceof DamagedArchiveException));
+  }
+
+  private static Finding verify(InputStream snapshot) throws IOException {
+    try {
+      ArchiveVerifier.verify(snapshot);
+      return Finding.SNAPSHOT;
+    } catch (DamagedArchiveException damaged) {
+      return Finding.withoutCommand("a snapshot", Kind.UNUSABLE, Failures.sentence(damaged));
+    }
+  }
+
+  private Finding unwrap(Format layer, InputStream content, int depth) throws IOException {
+    Finding found = examine(content, depth + 1);
+    // The layer's checksum is at its end.
+    content.transferTo(OutputStream.nullOutputStream());
+    return found.inside(layer);
+  }
+
+  private Finding openTar(InputStream in, int depth) throws IOException {
+    Members members = new Members(content -> examine(content, depth + 1));
+    TarMembers tar = new TarMembers(in);
+    for (Optional<String> name = tar.next();
+        name.isPresent() && members.wantsMore();
+        name = tar.next()) {
+      members.add(name.get(), tar);
+    }
+    return members.choose("tar -xOf -", "tar -xf - -C", newFolder);
+  }
+
+  private Finding openZip(InputStream in, int depth) throws IOException {
+    Members members = new Members(content -> examine(content, depth + 1));
+    // Names needn't be UTF-8, and this encoding accepts all bytes.
+    try (ZipInputStream zip = new ZipInputStream(in, StandardCharsets.ISO_8859_1)) {
+      for (ZipEntry entry = zip.getNextEntry();
+          entry != null && members.wantsMore();
+          entry = zip.getNextEntry()) {
+        members.add(entry.getName(), zip);
+      }
+    } catch (IllegalArgumentException invalidName) {
+      throw new IOException(invalidName);
+    }
+    return members.choose("unzip -p /dev/stdin", "unzip -q /dev/stdin -d", newFolder);
+  }
+
+  /** Leaves out the padding, so that text after it counts as data, as it does for the command. */
+  private static boolean isBase64(int one, int next) {
+    return one == '+' || one == '/' || (one < 128 && Character.isLetterOrDigit(one));
+  }
+
+  /** Closing the result leaves the outer layer open. */
+  private static InputStream buffer(InputStream in) {
+    return new BufferedInputStream(in, Format.START_BYTES) {
+      @Override
+      public void close() {}
+    };
+  }
+
+  private static byte[] peek(InputStream in) throws IOException {
+    in.mark(Format.START_BYTES);
+    byte[] start = in.readNBytes(Format.START_BYTES);
+    in.reset();
+    return start;
+  }
+}

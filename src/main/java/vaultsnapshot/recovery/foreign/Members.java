@@ -1,0 +1,130 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.foreign.Format.Kind;
+
+/** Finds the snapshot among the files of an archive. It can also lie there as its four files. */
+final class Members {
+  private static final List<String> FOUR_FILES =
+      List.of("meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed");
+
+  private static final int MAX_SUMS_BYTES = 8 << 10;
+
+  /** In other names, tar and unzip see options, wildcards, escapes or a way out of a folder. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
+
+  private final Examiner examiner;
+  private Optional<Finding> best = Optional.empty();
+  private String bestName = "";
+  private boolean hasSeveral;
+
+  /** The hashes of the first unpacked snapshot's files, by their names. */
+  private final Map<String, String> hashes = new HashMap<>();
+
+  private String folder = "";
+  private String sums = "";
+
+  @FunctionalInterface
+  interface Examiner {
+    Finding examine(InputStream content) throws IOException;
+  }
+
+  Members(Examiner examiner) {
+    this.examiner = examiner;
+  }
+
+  boolean wantsMore() {
+    return !hasSeveral || best.orElseThrow().kind() != Kind.SNAPSHOT;
+  }
+
+  void add(String name, InputStream content) throws IOException {
+    int slash = name.lastIndexOf('/') + 1;
+    if (FOUR_FILES.contains(name.substring(slash))) {
+      addPart(name.substring(0, slash), name.substring(slash), content);
+      return;
+    }
+    Finding found = examiner.examine(content);
+    int order = found.kind().compareTo(best.map(Finding::kind).orElse(Kind.OTHER));
+    if (order > 0) {
+      best = Optional.of(found);
+      bestName = name;
+      hasSeveral = false;
+    } else if (best.isPresent() && (order == 0 || name.equals(bestName))) {
+      hasSeveral = true;
+    }
+  }
+
+  private void addPart(String itsFolder, String name, InputStream content) throws IOException {
+    if (hashes.isEmpty()) {
+      folder = itsFolder;
+    }
+    if (folder.equals(itsFolder)) {
+      MessageDigest hash = Sha256.newDigest();
+      byte[] start = content.readNBytes(MAX_SUMS_BYTES);
+      hash.update(start);
+      content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+      if (start.length > 0) {
+        hashes.put(name, HexFormat.of().formatHex(hash.digest()));
+      }
+      sums = name.equals("SHA256SUMS") ? new String(start, StandardCharsets.UTF_8) : sums;
+    }
+  }
+
+  /**
+   * Returns what the archive has.
+   *
+   * @param printOne the command that writes one file of the archive, without that file's name
+   * @param unpackAll the command that unpacks the archive, without the folder's name
+   */
+  Finding choose(String printOne, String unpackAll, String newFolder) {
+    if (hasFourFiles()) {
+      Finding files = Finding.SNAPSHOT.named("as its four files");
+      // Without the variable, the tar of macOS adds files, which Vault refuses.
+      return PLAIN_NAME.matcher(folder + "x").matches()
+          ? files.after(
+              "(mkdir %1$s && %2$s %1$s && COPYFILE_DISABLE=1 tar -cf - -C %3$s %4$s)"
+                  .formatted(
+                      newFolder,
+                      unpackAll,
+                      Printable.shellWord(newFolder + "/" + folder),
+                      String.join(" ", FOUR_FILES)),
+              "gzip")
+          : Finding.withoutCommand(files.layers().getFirst(), Kind.SNAPSHOT, Format.FOUR_FILES);
+    }
+    if (best.isEmpty()) {
+      return hashes.containsKey("state.bin")
+          ? Finding.withoutCommand(
+              "state.bin, but another file of its snapshot is missing or was changed",
+              Kind.UNUSABLE,
+              Format.FOUR_FILES)
+          : Finding.withoutCommand("nothing that looks like a snapshot", Kind.OTHER, "");
+    }
+    Finding found = best.get().named(hasSeveral ? bestName + ", among others" : bestName);
+    return hasSeveral || !PLAIN_NAME.matcher(bestName).matches()
+        ? found.byHand()
+        : found.after(printOne + " " + Printable.shellWord(bestName));
+  }
+
+  private boolean hasFourFiles() {
+    return hashes.size() == FOUR_FILES.size()
+        && Set.copyOf(sums.lines().toList())
+            .equals(
+                Set.of(
+                    hashes.get("meta.json") + "  meta.json",
+                    hashes.get("state.bin") + "  state.bin"));
+  }
+}

@@ -1,0 +1,5 @@
+/** Says what a file is that isn't a plain snapshot, and how to get the snapshot out of it. */
+@NullMarked
+package vaultsnapshot.recovery.foreign;
+
+import org.jspecify.annotations.NullMarked;
