@@ -18,13 +18,8 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * The checks of a server before its data is replaced. Each way to restore runs all of them while it
  * makes its plan, so a dry run does too. A check changes nothing. It fails, warns or passes.
  */
-public enum TargetCheck {
-  PERMISSION,
-  VERSION,
-  MOUNT_TABLE,
-  NON_VOTERS,
-  SEAL,
-  KEY_VERSION;
+public final class TargetCheck {
+  private TargetCheck() {}
 
   /**
    * Runs all checks, and returns what the plan must show.
@@ -36,16 +31,12 @@ public enum TargetCheck {
       VaultSession cluster, TargetCluster target, Incoming incoming)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
-    for (TargetCheck check : values()) {
-      switch (check) {
-        case PERMISSION -> requirePermission(cluster, incoming);
-        case VERSION -> checkVersion(target, incoming).ifPresent(warnings::add);
-        case MOUNT_TABLE -> MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
-        case NON_VOTERS -> checkNonVoters(target, incoming).ifPresent(warnings::add);
-        case SEAL -> requireWorkingSeal(cluster, target, incoming);
-        case KEY_VERSION -> checkKeyVersion(target, incoming).ifPresent(warnings::add);
-      }
-    }
+    requirePermission(cluster, incoming);
+    checkVersion(target, incoming).ifPresent(warnings::add);
+    MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
+    checkNonVoters(target, incoming).ifPresent(warnings::add);
+    requireWorkingSeal(cluster, target, incoming);
+    checkKeyVersion(target, incoming).ifPresent(warnings::add);
     return warnings;
   }
 

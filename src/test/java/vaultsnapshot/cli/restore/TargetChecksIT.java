@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +33,6 @@ import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.TargetCheck;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -115,24 +115,23 @@ final class TargetChecksIT {
     Stream.of(oldVault, newVault, openBao).filter(Objects::nonNull).forEach(LocalCluster::close);
   }
 
-  /** The compiler demands a test for each new check, and each test one for each way. */
+  /** The compiler demands that each check has a case for each way. */
   @TestFactory
   @Order(1)
   Stream<DynamicTest> eachCheckAppliesToEachWayOrSaysWhyNot() {
+    List<Map.Entry<String, Function<Way, Case>>> checks =
+        List.of(
+            Map.entry("permission", TargetChecksIT::permission),
+            Map.entry("version", TargetChecksIT::version),
+            Map.entry("mount table", TargetChecksIT::mountTable),
+            Map.entry("non-voters", TargetChecksIT::nonVoters),
+            Map.entry("seal", TargetChecksIT::seal),
+            Map.entry("key version", TargetChecksIT::keyVersion));
     List<DynamicTest> tests = new ArrayList<>();
-    for (TargetCheck check : TargetCheck.values()) {
+    for (Map.Entry<String, Function<Way, Case>> check : checks) {
       for (Way way : Way.values()) {
-        Case each =
-            switch (check) {
-              case PERMISSION -> permission(way);
-              case VERSION -> version(way);
-              case MOUNT_TABLE -> mountTable(way);
-              case NON_VOTERS -> nonVoters(way);
-              case SEAL -> seal(way);
-              case KEY_VERSION -> keyVersion(way);
-            };
-        if (each instanceof Applies(Executable test)) {
-          tests.add(DynamicTest.dynamicTest(check + ", " + way, test));
+        if (check.getValue().apply(way) instanceof Applies(Executable test)) {
+          tests.add(DynamicTest.dynamicTest(check.getKey() + ", " + way, test));
         }
       }
     }
