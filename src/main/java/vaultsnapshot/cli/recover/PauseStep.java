@@ -17,6 +17,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.recover.paused.ItemReadBack;
 import vaultsnapshot.recovery.recover.paused.PauseCheck;
 import vaultsnapshot.recovery.recover.paused.PausePlan;
 import vaultsnapshot.recovery.recover.paused.PauseResult;
@@ -81,6 +82,7 @@ final class PauseStep {
       throws IOException, InterruptedException {
     PausedRestore restore =
         new PausedRestore(cluster, review(plan), new PauseProgress(context), Polling.REAL_TIME);
+    ItemReadBack readBack = ItemReadBack.begin(cluster, plan.expected());
     Path backup = PresentData.createFile(context);
     PauseResult result =
         restore.run(
@@ -107,7 +109,7 @@ final class PauseStep {
     try {
       result.requireSuccess();
       context.print("The data is back. Checking that it works.");
-      PauseCheck check = PauseCheck.after(cluster, plan, show);
+      PauseCheck check = PauseCheck.after(cluster, plan, readBack, show);
       namePaths(check, result, broken, namesOnlyProblems);
       nameProblems(check, plan, result);
       return check.isGood() && !result.pause().mayBePaused();
@@ -138,6 +140,7 @@ final class PauseStep {
         .flatMap(List::stream)
         .map(Printable::line)
         .forEach(context::note);
+    PauseTexts.unread(check.unread()).ifPresent(context::note);
     check.standbys().forEach(node -> context.note(PauseTexts.standby(plan.target(), node)));
     PauseTexts.restarts(plan).ifPresent(context::note);
     plan.sealable().forEach(namespace -> context.note(StageTexts.sealable(namespace)));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.restore.WarningTexts;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.Standbys;
@@ -86,6 +87,16 @@ final class PauseTexts {
     }
     plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
     return lines;
+  }
+
+  /** Names the first of the items that couldn't be read back. */
+  static Optional<String> unread(List<String> paths) {
+    return paths.stream()
+        .findFirst()
+        .map(first ->
+            Printable.line(
+                "The command couldn't read %s back, such as %s. Your token may lack the capability 'read'. Check that the server has what was recovered."
+                    .formatted(Amounts.count(paths.size(), "item"), first)));
   }
 
   /** Says what to do on a node. */

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.restore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.SnapshotMeta;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
@@ -50,6 +52,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotOrigin;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
@@ -139,7 +142,8 @@ public final class RestoreCommand implements Callable<Integer> {
         target.requireNew();
       }
       SnapshotOrigin origin = new SnapshotOrigin();
-      SnapshotMeta meta = snapshot.verify(context, origin).meta();
+      VerifiedSnapshot verified = snapshot.verify(context, origin);
+      SnapshotMeta meta = verified.meta();
       ClusterComparison comparison =
           new ClusterComparison(
               target, snapshot.clusterId(), snapshot.reportedVersion(), meta, origin, newCluster);
@@ -147,9 +151,15 @@ public final class RestoreCommand implements Callable<Integer> {
       OldCluster oldCluster = typedDecision();
       RestoreMethod method =
           RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
-      return method == RestoreMethod.REWRITTEN
-          ? restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster)
-          : restorePlain(unsealer, cluster, snapshot, comparison, oldCluster);
+      if (method == RestoreMethod.PLAIN) {
+        return restorePlain(unsealer, cluster, snapshot, comparison, oldCluster);
+      }
+      // The rewrite would stop by itself, but only after the questions for two sets of keys.
+      UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, verified.unknownContent());
+      UnknownContent.requireNone(
+          UnknownContent.OF_CLUSTER,
+          target.seal().isFound() ? List.of() : List.of("seal records at another place"));
+      return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
     }
   }
 

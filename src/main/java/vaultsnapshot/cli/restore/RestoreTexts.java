@@ -321,6 +321,9 @@ public final class RestoreTexts {
     if (comparison.needsRewriting() || !comparison.changesKey()) {
       return "";
     }
+    if (!seal.isFound()) {
+      return "The command can't find the snapshot's seal. Give each node the seal of the snapshot's cluster, and unseal it as you did there.";
+    }
     if (seal.isShamir()) {
       return "Remove the seal '%s' from each node's configuration.".formatted(present.type());
     }

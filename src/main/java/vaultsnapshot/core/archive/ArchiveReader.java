@@ -28,6 +28,7 @@ public final class ArchiveReader implements ArchiveContent {
   private final SnapshotMeta meta;
   private final Instant time;
   private final MemberContent state;
+  private final SealLayout seal = new SealLayout();
   private long entries;
   private LastingData lasting = new LastingData(0, 0);
   private byte @Nullable [] sums;
@@ -99,6 +100,7 @@ public final class ArchiveReader implements ArchiveContent {
         lastingEntries++;
         lastingBytes += length;
       }
+      seal.add(entry);
       onEntry.accept(entry, offset, length);
       state.skip(length - shown);
     }
@@ -109,6 +111,11 @@ public final class ArchiveReader implements ArchiveContent {
   /** Call {@link #countEntries} first. */
   LastingData lasting() {
     return lasting;
+  }
+
+  /** Call {@link #countEntries} first. */
+  SealLayout seal() {
+    return seal;
   }
 
   @Override

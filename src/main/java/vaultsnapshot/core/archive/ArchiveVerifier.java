@@ -102,7 +102,8 @@ public final class ArchiveVerifier {
           "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
     }
     TarReader members = reader.finishMembers();
-    List<String> unknown = new ArrayList<>(members.unknown());
+    List<String> unknown = new ArrayList<>(reader.seal().unknown().stream().toList());
+    unknown.addAll(members.unknown());
     unknown.addAll(Sha256Sums.verify(sums, members.sha256()));
     reader.finish();
     if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {

@@ -42,6 +42,11 @@ final class EntryStart {
     return Arrays.equals(bytes, keyStart, keyEnd, key, 0, key.length);
   }
 
+  boolean keyStartsWith(byte[] prefix) {
+    int end = Math.min(keyEnd, keyStart + prefix.length);
+    return Arrays.equals(bytes, keyStart, end, prefix, 0, prefix.length);
+  }
+
   byte[] value() {
     int end = fieldEnd(keyEnd);
     return Arrays.copyOfRange(bytes, position, end);

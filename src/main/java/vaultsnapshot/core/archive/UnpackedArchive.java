@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class UnpackedArchive {
   private final long raftIndex;
   private final byte[] sums;
   private final byte[] sealedSums;
+  private final List<String> unknownContent;
   private long nextIndexed;
 
   /**
@@ -46,7 +48,7 @@ public final class UnpackedArchive {
       state.requireSpace(sizeBytes);
       reader.hashStateWith(hash);
       reader.countEntries(ArchiveVerifier.SHOWN_BYTES, this::addToIndex);
-      ArchiveVerifier.verifyEnd(reader, _ -> {});
+      unknownContent = ArchiveVerifier.verifyEnd(reader, _ -> {});
       metaJson = reader.metaJson();
       time = reader.time();
       sums = reader.readSums();
@@ -130,6 +132,11 @@ public final class UnpackedArchive {
         position = before.getValue();
         in = from(position);
       }
+    }
+
+    /** Returns what {@link VerifiedSnapshot#unknownContent} would. */
+    public List<String> unknownContent() {
+      return unknownContent;
     }
 
     @Override

@@ -33,10 +33,9 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    * Returns the problems of the snapshot itself, which can be good without a receipt. Also collects
    * what it shows of the seal.
    */
-  public List<String> findDefects(
-      SnapshotName name, BucketObject version, SealEntries.Collector seal)
+  public Finding findDefects(SnapshotName name, BucketObject version, SealEntries.Collector seal)
       throws IOException, InterruptedException {
-    return check(name, version, seal, List.of()).problems();
+    return check(name, version, seal, List.of());
   }
 
   private Finding check(

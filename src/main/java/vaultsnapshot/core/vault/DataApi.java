@@ -96,6 +96,11 @@ public record DataApi(
     return true;
   }
 
+  /** Like {@link #read}, for a caller that judges the status itself. */
+  public VaultResponse answerTo(String path) throws VaultException, InterruptedException {
+    return send(request(VaultOperation.READ_SECRET, path, ""));
+  }
+
   /** Fails unless the engine or login method at this path returns its help. */
   public void requireHelp(String mount) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));

@@ -123,12 +123,17 @@ public final class Audit {
         new ReadBack(catalog.until(catalog.bucket().deadline().minus(RESERVE)), log, clock);
     List<AuditedSnapshot> audited = readBack.run(candidates(folder.snapshots(), previous));
     audited.forEach(this::reportDefect);
+    Optional<SnapshotName> newest =
+        folder.snapshots().stream().map(ListedSnapshot::name).findFirst();
     Optional<SealEntries> seal =
-        folder.snapshots().stream()
-            .findFirst()
-            .flatMap(newest -> readBack.seal(newest.name()))
-            .or(() -> previous.flatMap(AuditRecord::seal));
+        newest.flatMap(readBack::seal).or(() -> previous.flatMap(AuditRecord::seal));
     seal.ifPresent(spareKeys::checkFit);
+    List<String> unknownContent =
+        newest
+            .flatMap(readBack::unknownContent)
+            .or(() -> previous.map(AuditRecord::unknownContent))
+            .orElse(List.of());
+    reportUnknown(unknownContent);
     AuditRecord record =
         new AuditRecord(
             now(),
@@ -137,6 +142,7 @@ public final class Audit {
             problems.ids(),
             spareKeys.known(),
             seal,
+            unknownContent,
             copy);
     if (storeRecord) {
       problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
@@ -250,6 +256,16 @@ public final class Audit {
     boolean ofAll = snapshot.defect().equals(Optional.of(ReadBack.TOO_SLOW));
     String subject = ofAll ? catalog.keyPrefix() : snapshot.key();
     snapshot.defect().ifPresent(defect -> problems.add(subject, defect));
+  }
+
+  /** The subject is no snapshot, or the problem would be new each day. */
+  private void reportUnknown(List<String> content) {
+    if (!content.isEmpty()) {
+      problems.add(
+          catalog.keyPrefix(),
+          "The newest snapshot has content that this release doesn't know: %s. Backups go on, but this release may be unable to open them. Upgrade the stack and the command (docs/versions.md)."
+              .formatted(String.join(", ", content)));
+    }
   }
 
   private Instant now() {

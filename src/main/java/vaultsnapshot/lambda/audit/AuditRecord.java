@@ -24,6 +24,7 @@ import vaultsnapshot.core.text.RecordJson;
  * @param problems the reported problems
  * @param spareKeys all spare keys that existed or are missed
  * @param seal that of the newest snapshot that an audit could read
+ * @param unknownContent what this program doesn't know of that snapshot
  * @param copy absent if the stack has no replica
  */
 record AuditRecord(
@@ -33,6 +34,7 @@ record AuditRecord(
     List<String> problems,
     List<AuditedSpareKey> spareKeys,
     Optional<SealEntries> seal,
+    List<String> unknownContent,
     Optional<ReplicaCopy> copy) {
 
   /**

@@ -18,6 +18,7 @@ import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.catalog.VerificationReport;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.telemetry.Log;
@@ -43,6 +44,7 @@ final class ReadBack {
   private final StoredSnapshotCheck reader;
   private final List<String> keys = new ArrayList<>();
   private final Map<SnapshotName, SealEntries> seals = new HashMap<>();
+  private final Map<SnapshotName, List<String>> unknownContent = new HashMap<>();
   private double slowestMillisPerByte;
   private int postponed;
 
@@ -75,6 +77,11 @@ final class ReadBack {
   /** Returns what a snapshot shows of its seal, if it was read and is intact. */
   Optional<SealEntries> seal(SnapshotName name) {
     return Optional.ofNullable(seals.get(name));
+  }
+
+  /** Returns what this program doesn't know of a snapshot, if it was read and is intact. */
+  Optional<List<String>> unknownContent(SnapshotName name) {
+    return Optional.ofNullable(unknownContent.get(name));
   }
 
   /** Returns how many snapshots were left to the next audit, because the time was over. */
@@ -145,7 +152,8 @@ final class ReadBack {
       return Optional.empty();
     }
     SealEntries.Collector seal = new SealEntries.Collector();
-    List<String> defects = reader.findDefects(name, version.get(), seal);
+    VerificationReport.Finding finding = reader.findDefects(name, version.get(), seal);
+    List<String> defects = finding.problems();
     if (!defects.isEmpty()) {
       return Optional.of(
           "%s or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
@@ -156,6 +164,7 @@ final class ReadBack {
                   name.key()));
     }
     seals.put(name, seal.result());
+    unknownContent.put(name, finding.content().orElseThrow().unknownContent());
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
             "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/replica.md).")

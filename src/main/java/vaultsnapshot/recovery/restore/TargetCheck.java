@@ -12,6 +12,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
@@ -33,6 +34,7 @@ public final class TargetCheck {
     List<TargetWarning> warnings = new ArrayList<>();
     requirePermission(cluster, incoming);
     checkVersion(target, incoming).ifPresent(warnings::add);
+    checkTested(target.version(), incoming.version()).ifPresent(warnings::add);
     MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
     checkNonVoters(target, incoming).ifPresent(warnings::add);
     requireWorkingSeal(cluster, target, incoming);
@@ -66,6 +68,16 @@ public final class TargetCheck {
     throw new ExplainedException(
         "The snapshot comes from %s, and the cluster runs %s. Upgrade the cluster first."
             .formatted(snapshot, target.version()));
+  }
+
+  /** It only warns, because scripts must keep working after an upgrade of the server. */
+  private static Optional<TargetWarning> checkTested(ServerVersion server, ServerVersion snapshot) {
+    if (TestedVersions.areOlderThan(server)) {
+      return Optional.of(new TargetWarning.UntestedServer(server));
+    }
+    return TestedVersions.areOlderThan(snapshot)
+        ? Optional.of(new TargetWarning.UntestedSnapshot(snapshot))
+        : Optional.empty();
   }
 
   /** OpenBao keeps its list of non-voters among the data, and lets all other nodes vote. */

@@ -9,6 +9,12 @@ public sealed interface TargetWarning {
   /** Neither product supports going back to an older version with newer data. */
   record NewerSnapshot(ServerVersion snapshot, ServerVersion server) implements TargetWarning {}
 
+  /** The server is newer than all versions of the tests. */
+  record UntestedServer(ServerVersion server) implements TargetWarning {}
+
+  /** The server is a tested one, but the one that took the snapshot is newer than all. */
+  record UntestedSnapshot(ServerVersion snapshot) implements TargetWarning {}
+
   /**
    * The list of mounts may not fit into one of Vault's entries.
    *

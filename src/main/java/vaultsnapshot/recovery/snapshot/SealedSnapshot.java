@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
+import vaultsnapshot.core.archive.SealLayout;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
@@ -31,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Decrypts a snapshot. Verify its archive first. */
 public final class SealedSnapshot {
-  static final String SEAL_CONFIG = "core/seal-config";
+  static final String SEAL_CONFIG = SealLayout.CONFIG;
   public static final String ROOT_KEY = SealEntries.ROOT_KEY;
 
   /** OpenBao's list of the nodes that must never vote. It isn't encrypted. */
@@ -45,7 +46,11 @@ public final class SealedSnapshot {
    * core/login/} is left out, because it can be long.
    */
   private static final Pattern CORE_ENTRIES =
-      Pattern.compile("(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt|" + NON_VOTERS);
+      Pattern.compile(
+          "(namespaces/[^/]+/)?core/(?!login/).*|sys/token/salt|"
+              + NON_VOTERS
+              + "|"
+              + ServerVersion.VAULT_POLICY);
 
   /** These folders can have millions of entries, but none of those above. */
   private static final Pattern LARGE_FOLDERS =
@@ -323,6 +328,11 @@ public final class SealedSnapshot {
   }
 
   private SealConfig sealConfig() throws IOException {
+    if (!entries.containsKey(SEAL_CONFIG)) {
+      throw new ExplainedException(
+          "The snapshot has no entry %s, so it can't be read. If a newer server stores its seal at another place, use a newer release of vault-snapshot (docs/versions.md)."
+              .formatted(SEAL_CONFIG));
+    }
     return StoredJson.read(SEAL_CONFIG, entry(SEAL_CONFIG), SealConfig.class);
   }
 

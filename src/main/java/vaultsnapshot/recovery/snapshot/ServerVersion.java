@@ -14,10 +14,16 @@ import java.util.Set;
  * @param number such as {@code 2.7.2}; empty before Vault 1.9
  */
 public record ServerVersion(boolean openBao, Optional<Version> number) {
-  /** Only OpenBao writes this entry. Vault's is {@code core/master}. */
+  /** Only OpenBao writes this entry, since 2.3. Vault's is {@code core/master}. */
   private static final String OPENBAO_KEY = "core/root-key";
 
   private static final String VERSIONS = "core/versions/";
+
+  /** Vault 2.0 writes this entry unless autopilot is switched off. OpenBao never does. */
+  private static final String VAULT_AUTOPILOT = "core/raft/autopilot/state";
+
+  /** Vault 2.0 has this policy built in. */
+  static final String VAULT_POLICY = "sys/policy/default-ceiling";
 
   private record Installed(@SerializedName("TimestampInstalled") Instant time) {}
 
@@ -48,9 +54,21 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
             .max(Comparator.naturalOrder()));
   }
 
-  /** Decides by the keys of the entries in {@code core/}. */
+  /** Decides by the keys of the entries in {@code core/}, and by {@link #VAULT_POLICY}. */
   static boolean isOpenBao(Set<String> keys) {
+    return hasOpenBaosForm(keys) || isOpenBao20(keys);
+  }
+
+  private static boolean hasOpenBaosForm(Set<String> keys) {
     return keys.contains(OPENBAO_KEY) || !MountTables.haveVaultsForm(keys);
+  }
+
+  /** OpenBao 2.0 stores its data as Vault 1.14 does. So it lacks what Vault has added until 2.0. */
+  static boolean isOpenBao20(Set<String> keys) {
+    return !hasOpenBaosForm(keys)
+        && !keys.contains(VAULT_AUTOPILOT)
+        && !keys.contains(VAULT_POLICY)
+        && keys.stream().anyMatch(key -> key.startsWith(VERSIONS + "2.0."));
   }
 
   /** Returns the same product in the version that a server reports, unless it hides that. */
@@ -63,10 +81,18 @@ public record ServerVersion(boolean openBao, Optional<Version> number) {
 
   /** Returns whether this is an older version of the same product, which can't read its data. */
   public boolean isOlderThan(ServerVersion other) {
+    // Only servers before Vault 1.9 store no number.
     return other.openBao == openBao
         && other.number.isPresent()
-        && number.isPresent()
-        && release(other.number.get()).compareTo(release(number.get())) > 0;
+        && (number.isEmpty() || release(other.number.get()).compareTo(release(number.get())) > 0);
+  }
+
+  /** Returns the version without its patch number, such as 2.7. */
+  ServerVersion minor() {
+    return new ServerVersion(
+        openBao,
+        number.map(
+            whole -> Version.parse(whole.toString().replaceFirst("^(\\d+\\.\\d+).*", "$1"))));
   }
 
   /** Java would count 1.19.0+ent as older than 1.19.0. */

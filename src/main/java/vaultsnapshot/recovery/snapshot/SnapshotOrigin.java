@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import vaultsnapshot.core.archive.SealLayout;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
@@ -23,16 +24,18 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   private final Set<String> engineIds = new HashSet<>();
   private final Set<String> coreKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
+  private final SealLayout sealLayout = new SealLayout();
   private Set<String> nonVoters = Set.of();
 
   @Override
   public void accept(String key, byte[] value) {
+    sealLayout.add(key);
     if (key.startsWith(ENGINES)) {
       int end = key.indexOf('/', ENGINES.length());
       engineIds.add(key.substring(ENGINES.length(), end < 0 ? key.length() : end));
     } else if (key.equals(SealedSnapshot.SEAL_CONFIG) || key.equals(SealedSnapshot.ROOT_KEY)) {
       sealEntries.put(key, value);
-    } else if (key.startsWith("core/")) {
+    } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_POLICY)) {
       coreKeys.add(key);
     } else if (key.equals(SealedSnapshot.NON_VOTERS)) {
       nonVoters = Json.object(new String(value, StandardCharsets.UTF_8)).orElse(Json.of()).keySet();
@@ -51,6 +54,10 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       while (reader.next("core/")) {
         origin.accept(reader.key(), reader.value());
       }
+      // Policies stand near the archive's end, so it is read that far only if it must be.
+      if (ServerVersion.isOpenBao20(origin.coreKeys) && reader.find(ServerVersion.VAULT_POLICY)) {
+        origin.accept(reader.key(), reader.value());
+      }
     }
     return origin;
   }
@@ -60,7 +67,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     return ServerVersion.newest(coreKeys);
   }
 
-  /** Returns the keys of the entries in {@code core/}. */
+  /** Returns the keys of the entries in {@code core/}, and of those that show the product. */
   public Set<String> coreKeys() {
     return coreKeys;
   }
@@ -81,6 +88,9 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
 
   /** Returns the seal of the cluster when it wrote the snapshot. */
   public Seal seal() {
+    if (sealLayout.unknown().isPresent()) {
+      return Seal.NOT_FOUND;
+    }
     byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG, new byte[0]);
     byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY, new byte[0]);
     String type =

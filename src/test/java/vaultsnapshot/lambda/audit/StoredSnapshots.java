@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import okio.ByteString;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.TestReceipts;
 import vaultsnapshot.core.catalog.Tier;
@@ -22,10 +25,15 @@ final class StoredSnapshots {
   private static final long INDEX = 100;
 
   private final FakeBucket bucket;
-  private final ByteString archive = ByteString.of(SyntheticSnapshot.small(INDEX));
+  private final ByteString archive;
 
   StoredSnapshots(FakeBucket bucket) {
+    this(bucket, SyntheticSnapshot.small(INDEX));
+  }
+
+  StoredSnapshots(FakeBucket bucket, byte[] archive) {
     this.bucket = bucket;
+    this.archive = ByteString.of(archive);
   }
 
   void add(Instant scheduledAt) throws IOException, InterruptedException {
@@ -46,7 +54,9 @@ final class StoredSnapshots {
     return new SnapshotName(FakeBucket.SETTINGS.cluster(), scheduledAt, Optional.empty());
   }
 
-  private String receipt(SnapshotName name, BucketObject stored) {
+  private String receipt(SnapshotName name, BucketObject stored) throws IOException {
+    VerifiedSnapshot content =
+        ArchiveVerifier.verify(new ByteArrayInputStream(archive.toByteArray()));
     JsonObject receipt = JsonParser.parseString(TestReceipts.minimal().toJson()).getAsJsonObject();
     receipt.addProperty("cluster", name.cluster());
     receipt.addProperty("clusterId", CLUSTER_ID);
@@ -57,8 +67,8 @@ final class StoredSnapshots {
     receipt.addProperty("sizeBytes", archive.size());
     receipt.addProperty("sha256", archive.sha256().hex());
     receipt.addProperty("crc32c", stored.crc32c().orElseThrow());
-    receipt.addProperty("raftIndex", INDEX);
-    receipt.addProperty("entries", 1);
+    receipt.addProperty("raftIndex", content.meta().index());
+    receipt.addProperty("entries", content.entries());
     return receipt.toString();
   }
 }

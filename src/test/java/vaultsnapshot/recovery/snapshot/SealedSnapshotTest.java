@@ -71,7 +71,9 @@ final class SealedSnapshotTest {
 
   @Test
   void otherClustersTakeSnapshotsFromBeforeVault13() throws IOException {
-    OpenSnapshot old = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.of(shamirKey()));
+    OpenSnapshot recorded = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.of(shamirKey()));
+    // The file was made from a newer snapshot. Servers write this entry only with a root key.
+    OpenSnapshot old = new CraftedSnapshot(recorded).without("core/shamir-kek").open();
     OpenSnapshot target = OpenableSnapshots.openBao();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new SnapshotRewriter(old, target, SnapshotRewriter.Purpose.MOVE, _ -> Set.of(""))

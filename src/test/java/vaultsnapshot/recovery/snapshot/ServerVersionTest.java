@@ -2,7 +2,12 @@ package vaultsnapshot.recovery.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.text.Json;
 
 final class ServerVersionTest {
   @Test
@@ -18,6 +23,24 @@ final class ServerVersionTest {
     assertThat(openBao.reporting("2.7.10").isOlderThan(openBao)).isFalse();
     assertThat(openBao.reporting("2.7.2+hsm").isOlderThan(openBao)).isFalse();
     assertThat(ServerVersion.of(OpenableSnapshots.vault()).isOlderThan(openBao)).isFalse();
+  }
+
+  /** Vault 1.15 has the same entries as OpenBao 2.0. The others are only in Vault 2.0. */
+  @ParameterizedTest
+  @CsvSource({
+    "sys/policy/web, OpenBao 2.0.1",
+    "core/raft/autopilot/state, Vault 2.0.1",
+    "sys/policy/default-ceiling, Vault 2.0.1"
+  })
+  void bothProductsHaveAVersion20(String entry, String expected) throws Exception {
+    CraftedSnapshot snapshot =
+        CraftedSnapshot.ofVault().withVersion("2.0.1").with(entry, Json.of());
+    SnapshotOrigin verified = new SnapshotOrigin();
+    ArchiveVerifier.verify(new ByteArrayInputStream(snapshot.archive()), verified);
+
+    assertThat(ServerVersion.of(snapshot.open())).hasToString(expected);
+    assertThat(snapshot.origin().newestVersion()).hasToString(expected);
+    assertThat(verified.newestVersion()).hasToString(expected);
   }
 
   @Test

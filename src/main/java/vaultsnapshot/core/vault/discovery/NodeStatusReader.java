@@ -72,7 +72,7 @@ public record NodeStatusReader(RequestSender sender) {
     return LeaderStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER)))
         .orElseThrow(() ->
             VaultOperation.LEADER.missing(
-                address, "raft_applied_index (Vault 1.4 or later, OpenBao)"));
+                address, "raft_applied_index (Vault 1.4.2 or later, OpenBao)"));
   }
 
   /** Throws an exception if the node is neither active nor a standby. */

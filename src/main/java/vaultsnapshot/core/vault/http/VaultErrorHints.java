@@ -76,7 +76,7 @@ public final class VaultErrorHints {
           "The token's policy in the root namespace needs: %s. Or the token has expired, is used up, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
               .formatted(operation.policy());
       case 404 ->
-          "Snapshots don't need Vault Enterprise, but Vault 1.4 or later, or OpenBao, with Raft storage. Check VAULT_ADDR";
+          "Snapshots don't need Vault Enterprise, but Vault 1.4.2 or later, or OpenBao, with Raft storage. Check VAULT_ADDR";
       case 413 -> "Increase the maximum size of a request in the server or load balancer";
       case 429 ->
           "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If 'vault-snapshot recover' has paused the clients and no longer runs, run 'vault-snapshot end-pause'";

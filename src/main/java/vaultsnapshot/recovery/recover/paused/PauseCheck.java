@@ -24,15 +24,19 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
  *
  * @param problems what doesn't work yet and what to do about it, by the path of each mount and
  *     item. The list of one that works is empty
+ * @param unread the items that couldn't be read back. That is no failure
  * @param standbys the nodes that need the user's attention
  */
-public record PauseCheck(Map<String, List<String>> problems, List<Standbys.Problem> standbys) {
+public record PauseCheck(
+    Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
   /**
-   * Does what the restore alone doesn't, such as unlocking users, and asks each mount and node.
+   * Does what the restore alone doesn't, such as unlocking users, and asks for each item, mount and
+   * node.
    *
    * @param show returns a complete path as the user types it
    */
-  public static PauseCheck after(VaultSession before, PausePlan plan, UnaryOperator<String> show)
+  public static PauseCheck after(
+      VaultSession before, PausePlan plan, ItemReadBack readBack, UnaryOperator<String> show)
       throws IOException, InterruptedException {
     VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
@@ -58,11 +62,20 @@ public record PauseCheck(Map<String, List<String>> problems, List<Standbys.Probl
       expected.add(Standbys.Expected.of(engine));
     }
 
+    ItemReadBack.Result read = readBack.finish(cluster);
+    for (ExpectedItem item : plan.expected()) {
+      String owner = item.isInWholeEngine() ? show.apply(item.owner()) : item.owner();
+      Optional.ofNullable(read.problems().get(item))
+          // An earlier problem, such as a missing plugin, is the more likely cause.
+          .filter(_ -> problems.getOrDefault(owner, List.of()).isEmpty())
+          .ifPresent(problem -> problems.put(owner, List.of(problem)));
+    }
     if (plan.hasReadingStandbys()) {
       expected.addAll(announceIdentities(cluster, plan.items()));
     }
     return new PauseCheck(
         problems,
+        read.unread(),
         new Standbys(cluster, plan.target(), Polling.REAL_TIME).check(List.copyOf(expected)));
   }
 

@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
  *
  * @param mounts the engines and login methods that come back as a whole
  * @param items the single items
+ * @param expected what the API must show afterwards
  * @param seesRequests whether the active node shows its running requests
  * @param auditDevices those that the active node must open again
  * @param silentStandbys the nodes that can't be asked now
@@ -31,6 +32,7 @@ public record PausePlan(
     PresentCluster cluster,
     List<Engine> mounts,
     List<MergedItem> items,
+    List<ExpectedItem> expected,
     SnapshotMerge merge,
     boolean seesRequests,
     List<String> auditDevices,
@@ -62,6 +64,7 @@ public record PausePlan(
         cluster,
         mounts,
         content.items(),
+        ExpectedItem.allOf(content, older, cluster.engines()),
         merge,
         new RunningRequests(cluster.session(), time).areVisible(),
         AuditDevices.describe(cluster.snapshot()),
@@ -77,6 +80,7 @@ public record PausePlan(
         cluster,
         mounts,
         items,
+        expected,
         merge,
         seesRequests,
         auditDevices,

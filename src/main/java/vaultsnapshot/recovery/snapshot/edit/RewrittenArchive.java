@@ -16,6 +16,7 @@ import vaultsnapshot.core.stream.BulkReadInputStream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
@@ -34,8 +35,10 @@ public final class RewrittenArchive {
   /**
    * @param original the snapshot whose {@code meta.json} the archive gets
    * @param target a snapshot of the cluster that will accept the archive as its own
+   * @throws IOException if the original has something that the archive would lose
    */
-  RewrittenArchive(OpenSnapshot original, OpenSnapshot target, Entries entries) {
+  RewrittenArchive(OpenSnapshot original, OpenSnapshot target, Entries entries) throws IOException {
+    UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, original);
     this.original = original;
     this.target = target;
     this.entries = entries;

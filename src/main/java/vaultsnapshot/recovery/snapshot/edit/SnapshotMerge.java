@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
@@ -84,6 +85,8 @@ public final class SnapshotMerge {
   /** Checks that the mounts fit into the cluster. */
   public SnapshotMerge(OpenSnapshot beforePause, OpenSnapshot older, Changes changes)
       throws IOException {
+    UnknownContent.requireNone(UnknownContent.OF_CLUSTER, beforePause);
+    UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, older);
     this.older = older;
     this.changes = changes;
     Engines oldEngines = new Engines(older);

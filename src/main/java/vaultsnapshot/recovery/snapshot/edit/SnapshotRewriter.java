@@ -8,6 +8,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
@@ -77,6 +78,7 @@ public final class SnapshotRewriter {
           "The snapshot comes from %s. Snapshots of Vault Enterprise can't be moved to other clusters."
               .formatted(version));
     }
+    UnknownContent.requireNone(UnknownContent.OF_CLUSTER, target);
     this.snapshot = snapshot;
     this.target = target;
     this.changes = new ChangedEntries(snapshot);
@@ -128,7 +130,7 @@ public final class SnapshotRewriter {
   }
 
   /** Returns the rewritten archive. */
-  public RewrittenArchive archive() {
+  public RewrittenArchive archive() throws IOException {
     return new RewrittenArchive(snapshot, target, changes);
   }
 }

@@ -240,6 +240,11 @@ public final class RecordType {
     return form.isStoredById() || (!recreation.equals(Recreation.UNKNOWN) && form != Form.OIDC_KEY);
   }
 
+  /** Returns whether users give its items their names, as for roles. An engine has one config. */
+  public boolean hasManyItems() {
+    return names.pattern().contains(".+");
+  }
+
   public boolean isOnlyByName() {
     return onlyByName;
   }

@@ -14,9 +14,16 @@ import vaultsnapshot.core.text.Printable;
  */
 public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
+  /** Stands for a seal whose records are at an unknown place. It has the key of no other seal. */
+  public static final Seal NOT_FOUND = new Seal("unknown", "", ByteBuffer.allocate(0));
+
   public static Seal of(String type, SealedMessage rootKey) {
     String keyId = rootKey.isFromEnterprise() ? "" : rootKey.keyId();
     return new Seal(type, keyId, ByteBuffer.wrap(rootKey.bytes()));
+  }
+
+  public boolean isFound() {
+    return !equals(NOT_FOUND);
   }
 
   /** Returns whether people unseal the cluster with their keys. */
@@ -59,7 +66,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   /** Returns whether a cluster with this seal can restore data of the seal {@code other}. */
   public boolean opens(Seal other) {
-    return isShamir() ? rootKey.equals(other.rootKey) : hasKeyOf(other);
+    return isShamir() ? other.isFound() && rootKey.equals(other.rootKey) : hasKeyOf(other);
   }
 
   /**
@@ -76,7 +83,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   /** Returns whether a cluster with the seal {@code other} unseals with the same external key. */
   public boolean hasKeyOf(Seal other) {
-    return type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
+    return isFound() && type.equals(other.type) && stableKeyId().equals(other.stableKeyId());
   }
 
   byte[] rootKeyBytes() {

@@ -38,6 +38,15 @@ final class ClusterDiscoveryTest {
   }
 
   @Test
+  void serverWithoutARaftIndexIsTooOld() throws IOException {
+    FakeVault old = closeables.add(FakeVault.startLeader());
+    String status = "{\"ha_enabled\":true,\"is_self\":true,\"leader_address\":\"\"}";
+    old.answer(LEADER, new MockResponse.Builder().body(status).build());
+    assertThatThrownBy(() -> client(old.address()).findActiveNode())
+        .hasMessageContaining("Vault 1.4.2 or later");
+  }
+
+  @Test
   void searchSendsNoToken() throws IOException, InterruptedException {
     FakeVault leader = closeables.add(FakeVault.startLeader());
     client(leader.address()).findActiveNode();

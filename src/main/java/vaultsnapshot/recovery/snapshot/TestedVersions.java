@@ -1,0 +1,38 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.lang.module.ModuleDescriptor.Version;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The products and minor versions that the tests use, as servers or as recorded snapshots. {@code
+ * TestedVersionsTest} compares the list with these, and with {@code docs/versions.md}.
+ */
+public final class TestedVersions {
+  static final List<ServerVersion> ALL =
+      List.of(vault("1.15"), vault("1.19"), vault("1.21"), vault("2.0"), openBao("2.7"));
+
+  private TestedVersions() {}
+
+  /** Returns the newest tested version of the same product. */
+  public static ServerVersion newestFor(ServerVersion version) {
+    return ALL.stream()
+        .filter(tested -> tested.openBao() == version.openBao())
+        .max(Comparator.comparing(tested -> tested.number().orElseThrow()))
+        .orElseThrow();
+  }
+
+  /** Returns whether it is newer than all tested versions. A patch release never is. */
+  public static boolean areOlderThan(ServerVersion version) {
+    return newestFor(version).isOlderThan(version.minor());
+  }
+
+  private static ServerVersion vault(String minor) {
+    return new ServerVersion(false, Optional.of(Version.parse(minor)));
+  }
+
+  private static ServerVersion openBao(String minor) {
+    return new ServerVersion(true, Optional.of(Version.parse(minor)));
+  }
+}

@@ -1,0 +1,42 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/**
+ * Stops a rewrite of a snapshot that has parts which this program doesn't know. The rewrite would
+ * drop an unknown member of the archive, and leave the records of an unknown seal as they are.
+ */
+public final class UnknownContent {
+  public static final String OF_SNAPSHOT = "The snapshot";
+  public static final String OF_CLUSTER = "A fresh snapshot of the cluster";
+
+  private UnknownContent() {}
+
+  /** Reads the archive again, unless it is unpacked. */
+  public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
+    try (InputStream archive = snapshot.archive().open()) {
+      requireNone(
+          subject,
+          archive instanceof UnpackedArchive.Pass unpacked
+              ? unpacked.unknownContent()
+              : ArchiveVerifier.verify(archive).unknownContent());
+    }
+  }
+
+  /**
+   * @param subject the snapshot, as the beginning of a sentence
+   * @param unknown what the verifier has listed
+   */
+  public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
+    if (!unknown.isEmpty()) {
+      throw new ExplainedException(
+          "%s has content that this release of vault-snapshot doesn't know: %s. So the command rewrites no snapshot. Use a newer release, or restore a snapshot as it is (docs/versions.md)."
+              .formatted(subject, String.join(", ", unknown)));
+    }
+  }
+}

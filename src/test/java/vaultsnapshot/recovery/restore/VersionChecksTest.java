@@ -1,0 +1,94 @@
+package vaultsnapshot.recovery.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.restore.WarningTexts;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+/** The checks of a target whose version no real server of the tests has. */
+final class VersionChecksTest {
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+  @Test
+  void testedVersionsGiveNoWarning() throws Exception {
+    assertThat(check(openBao("2.7.9"), "2.7.9", openBao("2.7.2"))).isEmpty();
+  }
+
+  @Test
+  void newerServerGivesOneWarning() throws Exception {
+    assertThat(check(vault("2.2.0"), "2.2.0", vault("2.1.0")))
+        .singleElement()
+        .asString()
+        .contains("This cluster runs Vault 2.2.0", "only up to Vault 2.0.", "'restore --copy'");
+  }
+
+  @Test
+  void newerSnapshotGivesAWarning() throws Exception {
+    assertThat(check(openBao("2.7.2"), "2.7.2", vault("2.1.0")))
+        .singleElement()
+        .asString()
+        .contains("The snapshot comes from Vault 2.1.0", "rehearse");
+  }
+
+  @Test
+  void vaultWithoutAHistoryOfVersionsIsNoRollback() throws Exception {
+    CraftedSnapshot old = CraftedSnapshot.ofVault().without("core/versions/");
+
+    assertThatThrownBy(() -> check(old.origin().newestVersion(), "1.8.12", vault("1.15.3")))
+        .hasMessageContaining("the cluster runs Vault 1.8.12. Upgrade the cluster first");
+  }
+
+  @Test
+  void rollbackOnlyWarns() throws Exception {
+    assertThat(check(vault("1.15.3"), "1.8.12", vault("1.15.3")))
+        .singleElement()
+        .asString()
+        .contains("runs the older Vault 1.8.12");
+  }
+
+  /** Returns the warnings for a rewritten snapshot. */
+  private List<String> check(ServerVersion newest, String running, ServerVersion snapshot)
+      throws Exception {
+    TargetCluster simulated = cluster.target();
+    TargetCluster target =
+        new TargetCluster(
+            new ActiveNode(simulated.address(), "id", running, 0, "shamir", 1, 1),
+            simulated.address(),
+            Map.of(),
+            Set.of(),
+            simulated.hostNames(),
+            simulated.contents(),
+            simulated.seal(),
+            newest,
+            Set.of(),
+            simulated.plugins());
+    OpenSnapshot fresh = OpenableSnapshots.openBao();
+    Incoming incoming =
+        new Incoming.MadeForTarget(snapshot, MountTableSize.with(fresh, List.of()), fresh);
+    return TargetCheck.runAll(cluster.session(), target, incoming).stream()
+        .map(WarningTexts::inPlan)
+        .toList();
+  }
+
+  private static ServerVersion vault(String number) {
+    return new ServerVersion(false, Optional.empty()).reporting(number);
+  }
+
+  private static ServerVersion openBao(String number) {
+    return new ServerVersion(true, Optional.empty()).reporting(number);
+  }
+}
