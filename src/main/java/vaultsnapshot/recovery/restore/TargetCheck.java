@@ -12,19 +12,15 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.TestedVersions;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
  * The checks of a server before its data is replaced. Each way to restore runs all of them while it
  * makes its plan, so a dry run does too. A check changes nothing. It fails, warns or passes.
  */
-public enum TargetCheck {
-  PERMISSION,
-  VERSION,
-  MOUNT_TABLE,
-  NON_VOTERS,
-  SEAL,
-  KEY_VERSION;
+public final class TargetCheck {
+  private TargetCheck() {}
 
   /**
    * Runs all checks, and returns what the plan must show.
@@ -36,16 +32,13 @@ public enum TargetCheck {
       VaultSession cluster, TargetCluster target, Incoming incoming)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
-    for (TargetCheck check : values()) {
-      switch (check) {
-        case PERMISSION -> requirePermission(cluster, incoming);
-        case VERSION -> checkVersion(target, incoming).ifPresent(warnings::add);
-        case MOUNT_TABLE -> MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
-        case NON_VOTERS -> checkNonVoters(target, incoming).ifPresent(warnings::add);
-        case SEAL -> requireWorkingSeal(cluster, target, incoming);
-        case KEY_VERSION -> checkKeyVersion(target, incoming).ifPresent(warnings::add);
-      }
-    }
+    requirePermission(cluster, incoming);
+    checkVersion(target, incoming).ifPresent(warnings::add);
+    checkTested(target.version(), incoming.version()).ifPresent(warnings::add);
+    MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
+    checkNonVoters(target, incoming).ifPresent(warnings::add);
+    requireWorkingSeal(cluster, target, incoming);
+    checkKeyVersion(target, incoming).ifPresent(warnings::add);
     return warnings;
   }
 
@@ -75,6 +68,16 @@ public enum TargetCheck {
     throw new ExplainedException(
         "The snapshot comes from %s, and the cluster runs %s. Upgrade the cluster first."
             .formatted(snapshot, target.version()));
+  }
+
+  /** It only warns, because scripts must keep working after an upgrade of the server. */
+  private static Optional<TargetWarning> checkTested(ServerVersion server, ServerVersion snapshot) {
+    if (TestedVersions.areOlderThan(server)) {
+      return Optional.of(new TargetWarning.UntestedServer(server));
+    }
+    return TestedVersions.areOlderThan(snapshot)
+        ? Optional.of(new TargetWarning.UntestedSnapshot(snapshot))
+        : Optional.empty();
   }
 
   /** OpenBao keeps its list of non-voters among the data, and lets all other nodes vote. */
