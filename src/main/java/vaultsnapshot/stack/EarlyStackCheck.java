@@ -1,15 +1,15 @@
 package vaultsnapshot.stack;
 
-import vaultsnapshot.core.s3.Bucket;
-import vaultsnapshot.core.s3.BucketException;
 import java.time.Duration;
 import java.time.Instant;
-import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.s3.LifecycleRule;
 import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.LifecycleRule;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 

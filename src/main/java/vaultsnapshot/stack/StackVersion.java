@@ -1,8 +1,8 @@
 package vaultsnapshot.stack;
 
+import java.lang.module.ModuleDescriptor;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.lang.module.ModuleDescriptor;
 import vaultsnapshot.core.config.Version;
 
 /**

@@ -1,6 +1,5 @@
 package vaultsnapshot.deploy;
 
-import vaultsnapshot.core.config.Version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -29,6 +28,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Version;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
 import vaultsnapshot.support.iam.GuardedAws;
@@ -140,7 +140,8 @@ final class DeployIT {
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
         .containsPattern(
-            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +passed, \\d+ min ago +none +" + Version.NUMBER)
+            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +passed, \\d+ min ago +none +"
+                + Version.NUMBER)
         .contains("exit 0");
     assertThat(run(command.replace("secret/canary", "secret/missing")))
         .contains("failed. This is recorded.", "exit 2");

@@ -1,27 +1,27 @@
 package vaultsnapshot.deploy;
 
-import vaultsnapshot.core.catalog.SnapshotName;
-import org.junit.jupiter.api.AutoClose;
-import java.time.Duration;
-import vaultsnapshot.support.fakes.FakeVault;
-import java.io.IOException;
-import java.time.Instant;
-import vaultsnapshot.core.text.Json;
-import com.google.gson.JsonObject;
-import java.util.List;
-import vaultsnapshot.support.servers.LocalAws;
-import java.util.Map;
-import vaultsnapshot.docs.Page;
-import vaultsnapshot.support.iam.Policies;
-import software.amazon.awssdk.core.sync.RequestBody;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.deploy.StatusIT.output;
 
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
-import vaultsnapshot.core.config.Version;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Version;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.servers.LocalAws;
 
 /** What status and check say about a stack's version. {@link DeployIT} has real functions. */
 final class StackVersionIT {

@@ -74,7 +74,9 @@ final class StatusIT {
           .hasSize(2)
           .last()
           .asString()
-          .matches(stack.name + " +2\\d min ago +every hour +passed, 9 h ago +- +never +none +not reported yet");
+          .matches(
+              stack.name
+                  + " +2\\d min ago +every hour +passed, 9 h ago +- +never +none +not reported yet");
       assertThat(output(cli.run("check --cluster " + stack.name), 0)).contains("All is well.");
       assertThat(
               Json.object(output(cli.run("check --json --cluster " + stack.name), 0))

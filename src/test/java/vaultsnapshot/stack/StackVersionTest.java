@@ -1,20 +1,20 @@
 package vaultsnapshot.stack;
 
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.docs.Page;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import vaultsnapshot.core.config.Version;
+import vaultsnapshot.docs.Page;
 
 final class StackVersionTest {
   @ParameterizedTest

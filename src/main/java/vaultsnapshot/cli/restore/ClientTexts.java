@@ -1,13 +1,8 @@
 package vaultsnapshot.cli.restore;
 
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import vaultsnapshot.account.AwsProfileChoice;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.Consequences;
-import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.snapshot.Lease;
 
 /** What the clients need after a restore. */

@@ -107,7 +107,9 @@ final class NextSteps {
     if (!result.isUsable()) {
       return "The cluster has the snapshot's data, but clients can't use all of it yet.\n";
     }
-    return report.isEmpty() ? "Restored.\n" : "Restored, with these differences from the snapshot:\n";
+    return report.isEmpty()
+        ? "Restored.\n"
+        : "Restored, with these differences from the snapshot:\n";
   }
 
   /** Returns whole lines about a pause of {@code recover} that the snapshot contains. */

@@ -1,15 +1,15 @@
 package vaultsnapshot.cli.restore;
 
-import vaultsnapshot.account.AwsProfileChoice;
-import java.util.stream.Collectors;
-import java.util.List;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.restore.Rotations;
-import java.util.Set;
-import java.util.TreeSet;
-import java.net.URI;
 import static vaultsnapshot.core.text.Printable.shellWord;
 
+import java.net.URI;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.restore.Rotations.LostKey;
 import vaultsnapshot.recovery.restore.Rotations.Repair;
 

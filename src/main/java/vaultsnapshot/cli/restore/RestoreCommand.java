@@ -1,7 +1,5 @@
 package vaultsnapshot.cli.restore;
 
-import vaultsnapshot.recovery.restore.Consequences;
-import vaultsnapshot.recovery.restore.Rotations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -38,6 +36,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.Decrypted;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Incoming;
@@ -50,6 +49,7 @@ import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.Review;
 import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -373,7 +373,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (rotations.isPresent() && backup.isPresent()) {
       boolean inNamespace = !context.namespace().isEmpty();
       printLines(
-          new RepairTexts(rotations.get(), plan.target().addressForCommands(), backup.get(), inNamespace).text());
+          new RepairTexts(
+                  rotations.get(), plan.target().addressForCommands(), backup.get(), inNamespace)
+              .text());
     }
   }
 

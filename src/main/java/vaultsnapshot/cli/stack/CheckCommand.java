@@ -52,7 +52,8 @@ public final class CheckCommand implements Callable<Integer> {
     context.note(
         "Checking the stack %s in %s. This can take two minutes."
             .formatted(stack.name(), stack.account().region()));
-    Report report = new StackCheck(stack, choice.config(), StatusCommand.pathStyle(context)).run(context::note);
+    Report report =
+        new StackCheck(stack, choice.config(), StatusCommand.pathStyle(context)).run(context::note);
     ClusterStatus status = StatusCommand.read(context, stack).with(report.version());
     boolean passed = report.allIsWell() && !status.hasFailed();
     if (json) {

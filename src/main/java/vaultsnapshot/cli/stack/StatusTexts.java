@@ -28,7 +28,7 @@ final class StatusTexts {
                 "COPY",
                 "RESTORE TEST",
                 "ALARMS",
- "VERSION");
+                "VERSION");
     for (ClusterStatus status : clusters) {
       List<String> cells = new ArrayList<>(List.of(title(status, clusters)));
       status.columns().forEach(column -> cells.add(cell(column, now)));

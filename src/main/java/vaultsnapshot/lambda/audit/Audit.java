@@ -1,6 +1,5 @@
 package vaultsnapshot.lambda.audit;
 
-import vaultsnapshot.core.config.Version;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +20,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
@@ -143,9 +143,9 @@ public final class Audit {
             problems.ids(),
             spareKeys.known(),
             seal,
-unknownContent,
-copy,
-Optional.of(Version.NUMBER));
+            unknownContent,
+            copy,
+            Optional.of(Version.NUMBER));
     if (storeRecord) {
       problems.check(catalog.keyPrefix() + "audit/", () -> records.store(record));
     }

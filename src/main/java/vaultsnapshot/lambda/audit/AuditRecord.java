@@ -35,9 +35,9 @@ record AuditRecord(
     List<String> problems,
     List<AuditedSpareKey> spareKeys,
     Optional<SealEntries> seal,
-List<String> unknownContent,
-Optional<ReplicaCopy> copy,
-Optional<String> toolVersion) {
+    List<String> unknownContent,
+    Optional<ReplicaCopy> copy,
+    Optional<String> toolVersion) {
 
   /**
    * A snapshot that an audit has seen.

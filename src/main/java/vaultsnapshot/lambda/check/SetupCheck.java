@@ -1,6 +1,5 @@
 package vaultsnapshot.lambda.check;
 
-import vaultsnapshot.core.config.Version;
 import static vaultsnapshot.lambda.check.SetupReport.Result.FAILED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.NOT_TRIED;
 import static vaultsnapshot.lambda.check.SetupReport.Result.PASSED;
@@ -24,6 +23,7 @@ import vaultsnapshot.core.config.BackupRequest;
 import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.StagingMode;
 import vaultsnapshot.core.config.VaultAddressParser;
+import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.Bucket;

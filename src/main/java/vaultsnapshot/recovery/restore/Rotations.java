@@ -34,7 +34,12 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
    * @param pathToRecover its own, or that of its engine if that disappears too
    * @param missingNamespaces its namespace and that one's parents, if the snapshot lacks them
    */
-  public record LostKey(String path, List<Long> versions, String pathToRecover, List<String> missingNamespaces, Repair repair) {}
+  public record LostKey(
+      String path,
+      List<Long> versions,
+      String pathToRecover,
+      List<String> missingNamespaces,
+      Repair repair) {}
 
   /** Returns what a snapshot shows by itself. */
   static Rotations in(SharedSecrets snapshot, Instant now) {
@@ -60,12 +65,16 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
 
   private static Optional<LostKey> lost(String id, StoredKey key, SharedSecrets snapshot) {
     StoredKey old = snapshot.keys().get(id);
-    
+
     if (old == null) {
       boolean engineStays = snapshot.engines().contains(key.source().folder());
       List<String> missing = missingNamespaces(key.source().namespace(), snapshot);
       return Optional.of(
-          new LostKey(key.path(), List.of(), engineStays ? key.path() : key.source().enginePath(), missing,
+          new LostKey(
+              key.path(),
+              List.of(),
+              engineStays ? key.path() : key.source().enginePath(),
+              missing,
               missing.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
     }
     List<Long> versions =
@@ -80,7 +89,11 @@ public record Rotations(List<LostKey> keys, List<String> passwords, List<String>
         key.trimmedBelow() > old.trimmedBelow()
             || versions.stream().anyMatch(old.versions()::containsKey);
     return Optional.of(
-        new LostKey(key.path(), versions, key.path(), List.of(),
+        new LostKey(
+            key.path(),
+            versions,
+            key.path(),
+            List.of(),
             replacesVersions ? Repair.REPLACES_VERSIONS : Repair.SAFE));
   }
 

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.restore;
 
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Content;
@@ -79,8 +79,14 @@ record SharedSecrets(
                         ? "config"
                         : ""))
             .toList();
-    SharedSecrets secrets = new SharedSecrets(new HashMap<>(), new HashMap<>(), engines.keySet(),
-        snapshot.readableNamespaces().stream().map(path -> path.replaceFirst("/$", "")).collect(Collectors.toSet()));
+    SharedSecrets secrets =
+        new SharedSecrets(
+            new HashMap<>(),
+            new HashMap<>(),
+            engines.keySet(),
+            snapshot.readableNamespaces().stream()
+                .map(path -> path.replaceFirst("/$", ""))
+                .collect(Collectors.toSet()));
     RecordNames names = new RecordNames(snapshot);
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(

@@ -1,6 +1,5 @@
 package vaultsnapshot.stack.status;
 
-import vaultsnapshot.stack.StackVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +20,7 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackVersion;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
 

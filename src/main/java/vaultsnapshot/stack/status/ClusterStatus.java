@@ -1,10 +1,10 @@
 package vaultsnapshot.stack.status;
 
-import vaultsnapshot.stack.StackVersion;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.stack.StackVersion;
 
 /** Whether the backups of a cluster are healthy now. */
 public record ClusterStatus(
@@ -24,13 +24,31 @@ public record ClusterStatus(
       String cluster, String stack, String region, IOException reason) {
     Health unknown = Health.unknown(reason);
     return new ClusterStatus(
-        cluster, stack, region, StackVersion.UNKNOWN, unknown, unknown, unknown, unknown, unknown, unknown);
+        cluster,
+        stack,
+        region,
+        StackVersion.UNKNOWN,
+        unknown,
+        unknown,
+        unknown,
+        unknown,
+        unknown,
+        unknown);
   }
 
   /** Returns this status with a version from a better source than the last audit. */
   public ClusterStatus with(StackVersion reported) {
     return new ClusterStatus(
-        cluster, stack, region, reported, lastBackup, schedule, lastAudit, copy, restoreTest, alarms);
+        cluster,
+        stack,
+        region,
+        reported,
+        lastBackup,
+        schedule,
+        lastAudit,
+        copy,
+        restoreTest,
+        alarms);
   }
 
   public List<Health> columns() {

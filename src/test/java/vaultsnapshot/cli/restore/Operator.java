@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.restore;
 
-import vaultsnapshot.support.servers.InstalledTools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;

@@ -39,7 +39,15 @@ public final class DailyAudit {
     previous =
         Optional.of(
             new AuditRecord(
-now, snapshots, losses, List.of(), List.of(), Optional.empty(), List.of(), Optional.empty(), Optional.empty()));
+                now,
+                snapshots,
+                losses,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty()));
     return problems.ids();
   }
 }

@@ -1,18 +1,18 @@
 package vaultsnapshot.programs.release;
 
-import vaultsnapshot.support.servers.InstalledTools;
-import vaultsnapshot.docs.Page;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.ClusterKeys;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -73,7 +73,11 @@ public final class TryArchive {
       LocalAws aws, Map<String, String> environment, WorkFolder folder)
       throws IOException, InterruptedException {
     aws.createBucket("my-bucket");
-    Path archive = Path.of(environment.getOrDefault("PATH", ""), "vault-snapshot").toRealPath().resolve("..").normalize();
+    Path archive =
+        Path.of(environment.getOrDefault("PATH", ""), "vault-snapshot")
+            .toRealPath()
+            .resolve("..")
+            .normalize();
     String endpoint = "http://127.0.0.1:" + aws.endpoint().getPort();
     run(
         """
@@ -92,7 +96,9 @@ public final class TryArchive {
         folder);
     Path packaged = archive.resolve("packaged.yaml");
     assertThat(packaged).content().contains("CodeUri: s3://my-bucket/");
-    assertThat(Files.size(packaged)).as("CloudFormation's limit for template_body").isLessThan(51_200);
+    assertThat(Files.size(packaged))
+        .as("CloudFormation's limit for template_body")
+        .isLessThan(51_200);
   }
 
   private static void run(

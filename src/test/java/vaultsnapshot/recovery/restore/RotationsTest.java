@@ -77,7 +77,9 @@ final class RotationsTest {
             ItemTable.find("transit", "policy/k"), "", "transit/", "logical/1/", "policy/k");
     return new SharedSecrets(
         Map.of(KEY, new StoredKey(KEY, name, new TreeMap<>(versions), trimmedBelow)),
- Map.of(), Set.of(name.folder()), Set.of(""));
+        Map.of(),
+        Set.of(name.folder()),
+        Set.of(""));
   }
 
   private static Password role(String hash, long rotatedAt, long dueAt) {

@@ -1,12 +1,12 @@
 package vaultsnapshot.recovery.snapshot.items;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -39,7 +39,8 @@ interface Recreation {
 
   /** Returns whether the later state is the same transit key, as it was before a rotation. */
   static boolean isTransitKeySetBack(ItemPart earlier, ItemPart later) {
-    return ofTransitKey(earlier, later) && compareSharedVersions(earlier, later).equals(Set.of(true));
+    return ofTransitKey(earlier, later)
+        && compareSharedVersions(earlier, later).equals(Set.of(true));
   }
 
   /** Returns for the version numbers that both keys have whether the version is the same. */
