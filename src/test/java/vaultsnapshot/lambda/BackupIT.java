@@ -30,7 +30,6 @@ import vaultsnapshot.support.servers.KvStore;
 import vaultsnapshot.support.servers.function.OutputLine;
 
 /** Backups by the packaged function in AWS's runtime client, of a real OpenBao into a real S3. */
-@Tag("both-products")
 final class BackupIT {
   private static final Instant NEW_YEAR = Instant.parse("2026-01-01T02:00:00Z");
 
@@ -53,6 +52,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("both-products")
   void scheduledEventStoresAVerifiedSnapshotWithItsReceipt() throws IOException {
     Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
@@ -89,6 +89,7 @@ final class BackupIT {
 
   /** Two stacks have the same bucket and cluster name, because their settings were copied. */
   @Test
+  @Tag("both-products")
   void clusterWhoseNameIsTakenFailsLoudly() {
     FunctionSetup own = FunctionSetup.create(cluster.secret());
     String event = Events.scheduledAt(Instant.now().truncatedTo(ChronoUnit.HOURS));

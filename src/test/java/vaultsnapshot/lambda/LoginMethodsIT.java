@@ -137,6 +137,7 @@ final class LoginMethodsIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void ldap() {
     fakeVault.login(
         "corp/login/ada",
@@ -156,6 +157,7 @@ final class LoginMethodsIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void awsLoginIsSignedWithTheFunctionsRole() {
     fakeVault.login("cloud/login", LoginMethodsIT::isSignedByTheRole, WRONG_SERVER);
     assertStored(
@@ -168,6 +170,7 @@ final class LoginMethodsIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void refusedAwsLoginIsNotRepeated() {
     fakeVault.login("aws/login", LoginMethodsIT::isSignedByTheRole, WRONG_SERVER);
     deployment.putSecret(

@@ -115,6 +115,7 @@ final class DiffIT {
 
   /** The jar has only a part of the library that decompresses groups. */
   @Test
+  @Tag("openbao-only")
   void packagedCommandReadsGroups() {
     Result result =
         new CommandLineProcess(folder, Map.of()).answer(keys, "diff", "13.snap", "15.snap");
@@ -148,6 +149,7 @@ final class DiffIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void jsonHasTheSameChanges() {
     JsonObject json = Json.object(diff("13.snap", "15.snap", "--json").out()).orElseThrow();
 
@@ -164,6 +166,7 @@ final class DiffIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void pathSelectsAnItemOrFolder() {
     assertThat(linesAt("auth/approle/role/")).hasSize(6);
     assertThat(diff("13.snap", "15.snap", "--path", "/kv2/victim/new").out())
@@ -193,6 +196,7 @@ final class DiffIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void historyHasALineForEachInterval() {
     Result result = diff("--since", "2025-12-24T12:30Z");
 
@@ -217,6 +221,7 @@ final class DiffIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void historyGoesOnAfterADamagedSnapshot() throws IOException {
     byte[] whole = Files.readAllBytes(folder.resolve("14.snap"));
     put("damaged", "13", RequestBody.fromFile(folder.resolve("13.snap")));

@@ -420,6 +420,7 @@ final class ExactIdsIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void planNamesAllObstaclesAtOnce() {
     for (String path : List.of("auth/one", "auth/two")) {
       vault.enable(path, "userpass");
@@ -498,6 +499,7 @@ final class ExactIdsIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void planRefusesATakenNameAndWholeHidesNoRefusal() {
     String id = vault.identity("entity", "max", "{}");
     String before = vault.snapshot();
@@ -515,6 +517,7 @@ final class ExactIdsIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void terminalOffersThePause() throws Exception {
     String id = vault.identity("group", "offered", "{}");
     String before = vault.snapshot();

@@ -219,6 +219,7 @@ final class RecoverIT {
 
   /** It existed twice, and only for a short time. */
   @Test
+  @Tag("openbao-only")
   void secretThatTheNewestSnapshotLacksIsFoundInAnOlderOne() {
     mount(api, "lost", "2");
     write(api, "lost/data/app", "first");
@@ -413,6 +414,7 @@ final class RecoverIT {
 
   /** The same forms as in {@code vault kv get}. */
   @Test
+  @Tag("openbao-only")
   void pathIsReadAsVaultDoes() {
     mount(api, "spelling", "2");
     write(api, "spelling/data/app", "old");
@@ -434,6 +436,7 @@ final class RecoverIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void yesAnswersTheQuestionWhetherToWrite() {
     mount(api, "agreed", "2");
     write(api, "agreed/data/app", "old");
@@ -456,6 +459,7 @@ final class RecoverIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void terminalShowsFoldersOfMissingSecretsAndEachReplacement() throws Exception {
     mount(api, "many", "1");
     for (int i = 0; i < 25; i++) {
@@ -479,6 +483,7 @@ final class RecoverIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void listFitsATerminalOfEightyColumns() throws Exception {
     Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
     environment.putAll(newBucket("production"));
@@ -509,6 +514,7 @@ final class RecoverIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void pastedTextDoesNotAnswerTheQuestion() throws Exception {
     mount(api, "pasted", "1");
     api.post("pasted/app", nested("old"));
@@ -532,6 +538,7 @@ final class RecoverIT {
 
   /** Otherwise, the writer of one secret could change what an administrator confirms. */
   @Test
+  @Tag("openbao-only")
   void secretCantChangeTheTextOfTheQuestion() throws Exception {
     mount(api, "hostile", "1");
     String value = "one\ntwo\u001b[2K\u009b1A";
@@ -565,6 +572,7 @@ final class RecoverIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void awsKmsOpensSnapshot() throws IOException, InterruptedException {
     try (FakeKms kms = new FakeKms("awskms-keys.json")) {
       Result read =
@@ -581,6 +589,7 @@ final class RecoverIT {
 
   /** Whoever can write to the bucket can encrypt a snapshot with a KMS key of another account. */
   @Test
+  @Tag("openbao-only")
   void snapshotWithAnotherKmsKeyNeedsConsent() throws IOException {
     Map<String, String> bucket = new HashMap<>(newBucket("kms"));
     put(bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("vault-1.15.3-awskms.snap"));

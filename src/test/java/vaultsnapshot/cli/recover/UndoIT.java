@@ -213,6 +213,7 @@ final class UndoIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void optionsChooseAndNothingPausesWithoutNeed() throws IOException {
     List<String> names = List.of("app/a", "app/b", "app/kept", "line", "other");
     names.forEach(name -> secret(name, "old"));
@@ -326,6 +327,7 @@ final class UndoIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void whatIsNotBackIsListed() {
     secret("busy", "old");
     vault.write("busy/raced", "{'value':'old'}");
@@ -344,6 +346,7 @@ final class UndoIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void planNamesTheLastSnapshotThatHasADeletedEngine() {
     vault.enable("growing", "kv1");
     Map<String, String> bucket = new HashMap<>(RecoverIT.newBucket("prod"));

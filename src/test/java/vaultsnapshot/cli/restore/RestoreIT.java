@@ -145,9 +145,10 @@ final class RestoreIT {
     }
   }
 
-  /** OpenBao's seal here is static, and only people have its key. */
+  /** OpenBao's seal here is static, so this test starts Vault itself, and needs only one run. */
   @Test
   @Tag("vault")
+  @Tag("openbao-only")
   void kmsKeyIsUsedWithoutAskingButNotNeeded() throws IOException {
     try (LocalCluster cluster = LocalCluster.start(Product.VAULT, 1, "staging-key");
         RefusingPort kms = new RefusingPort()) {
@@ -279,6 +280,7 @@ final class RestoreIT {
 
   /** Docker Compose creates such names, and Java's {@code URI} has no host for them. */
   @Test
+  @Tag("openbao-only")
   void hostNameMayHaveAnUnderscore() {
     try (LocalCluster named =
         LocalCluster.startAdvertising(URI.create("https://vault_1.invalid:8200"), 1)) {

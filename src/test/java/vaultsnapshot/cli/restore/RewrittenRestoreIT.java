@@ -145,6 +145,7 @@ final class RewrittenRestoreIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void backupOfACopyStaysOutOfTheOriginalsFolder(@TempDir Path parent) throws IOException {
     Path oddFolder = Files.createDirectory(parent.resolve("a $(b)"));
     Map<String, String> production =

@@ -131,6 +131,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void laterOptionsAndClustersKeepTheRest() throws IOException {
     assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
     assertThat(setUp(YES, "--subnets", "subnet-1,subnet-2", "--security-groups", "sg-1")).isZero();
@@ -163,6 +164,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void dryRunAndNoChangeNothing() throws IOException {
     String state = state();
     assertThat(setUp(List.of(), "--dry-run")).as(cli.err()).isZero();
@@ -179,6 +181,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void privateAddressesNeedSubnets() throws IOException {
     assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
     // The command only classifies the function's addresses, and doesn't connect to them.
@@ -192,6 +195,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void ipv6AddressIsReported() throws IOException {
     assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
     String address = "https://[2001:db8::1]:8200";
@@ -201,6 +205,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void interruptionIsNoFaultOfTheNetwork() {
     Thread command = Thread.currentThread();
     try (MockWebServer aws =
@@ -350,6 +355,7 @@ final class SetupIT {
 
   /** A plain "sam deploy" would deploy the stack of the first cluster. */
   @Test
+  @Tag("openbao-only")
   void checkBeforeTheDeploymentNamesNoWrongCommand() {
     System.setProperty("aws.endpointUrlCloudFormation", LocalAws.shared().endpoint().toString());
     assertThat(
@@ -362,6 +368,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void missingMailAddressIsRefused() {
     assertThat(cli.run(YES, "setup", "--config-file", file.toString(), "--cluster-name", "main"))
         .isEqualTo(ExitCode.USAGE);
@@ -369,6 +376,7 @@ final class SetupIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void snapshotOnATerminalShowsNoLog() throws Exception {
     LocalAws aws = LocalAws.shared();
     aws.createBucket(stack);
