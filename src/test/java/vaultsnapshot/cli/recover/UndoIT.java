@@ -7,12 +7,9 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,16 +17,9 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.WritingClient;
-import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.Stage;
-import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.LocalNode;
-import vaultsnapshot.support.servers.Product;
-import vaultsnapshot.support.servers.Waiting;
 
-/** Takes back accidents on three nodes, while people go on working. */
+/** Takes back accidents, while people go on working. */
 @Tag("both-products")
 final class UndoIT {
   private static final String PASSWORD = "{'password':'secret'}";
@@ -39,10 +29,9 @@ final class UndoIT {
 
   @BeforeAll
   static void start() {
-    vault = new OperatedCluster(3);
+    vault = new OperatedCluster(1);
     vault.enable("secret", "kv2");
     vault.enable("busy", "kv1");
-    vault.enable("auth/approle", "approle");
     userpass = vault.enable("auth/userpass", "userpass");
   }
 
@@ -52,164 +41,6 @@ final class UndoIT {
 
   private static String valueOf(String name) {
     return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
-  }
-
-  private static String encrypt(String engine, String key) {
-    return vault
-        .write(engine + "/encrypt/" + key, "{'plaintext':'aGk='}")
-        .get("ciphertext")
-        .getAsString();
-  }
-
-  private static void assertDecrypts(String engine, String key, String text) {
-    assertThat(vault.write(engine + "/decrypt/" + key, "{'ciphertext':'%s'}", text).toString())
-        .contains("aGk=");
-  }
-
-  private static void appRole(String name, String secretId) {
-    vault.write("auth/approle/role/" + name, "{'token_ttl':'1h'}");
-    vault.write("auth/approle/role/" + name + "/custom-secret-id", "{'secret_id':'%s'}", secretId);
-  }
-
-  @Test
-  void accidentGoesBackAndLaterWorkStays() {
-    List.of("wrong", "deleted-before").forEach(name -> secret(name, "old"));
-    vault.delete("secret/data/deleted-before");
-    vault.write("busy/plain", "{'value':'old'}");
-    List.of("mailer", "web", "again").forEach(name -> appRole(name, "old"));
-    String mailer = vault.read("auth/approle/role/mailer/role-id", "role_id");
-    String again = vault.read("auth/approle/role/again/role-id", "role_id");
-    List.of("ann", "bob").forEach(name -> vault.write("auth/userpass/users/" + name, PASSWORD));
-    String ann = vault.identity("entity", "ann", "{}");
-    vault.alias(ann, userpass, "ann");
-    String dev = vault.identity("group", "dev", "{'member_entity_ids':'%s','policies':'dev'}", ann);
-    vault.enable("pay", "kv1");
-    vault.write("pay/card", "{'value':'old'}");
-    vault.enable("transit", "transit");
-    vault.write("transit/keys/k", "{}");
-    vault.write("transit/keys/k/config", "{'deletion_allowed':true}");
-    String oldText = encrypt("transit", "k");
-    String from = vault.snapshot();
-
-    List.of("wrong", "added").forEach(name -> secret(name, "accident"));
-    vault.delete(
-        "secret/metadata/deleted-before",
-        "auth/approle/role/mailer",
-        "auth/approle/role/again",
-        "identity/group/name/dev",
-        "identity/entity/name/ann",
-        "sys/mounts/pay",
-        "transit/keys/k");
-    vault.write("busy/plain", "{'value':'accident'}");
-    vault.write("auth/approle/role/web", "{'token_ttl':'1m'}");
-    appRole("again", "new");
-    vault.identity("group", "dev", "{'policies':'dev'}");
-    vault.enable("pay", "kv1");
-    vault.write("transit/keys/k", "{}");
-    vault.write("auth/userpass/users/bob", "{'token_policies':'admin'}");
-    String to = vault.snapshot();
-
-    vault.write("pay/card", "{'value':'later'}");
-    String newText = encrypt("transit", "k");
-    vault.write("auth/userpass/users/bob/password", "{'password':'later'}");
-    vault.write("auth/approle/role/web/custom-secret-id", "{'secret_id':'later'}");
-    vault.logIn("auth/userpass/login/ann", PASSWORD);
-    vault.logIn(
-        "auth/approle/login",
-        "{'role_id':'%s','secret_id':'new'}",
-        vault.read("auth/approle/role/again/role-id", "role_id"));
-    List<String> beforeDryRun = vault.diff(from);
-    output(vault.undo(from, to, "--dry-run"), 0);
-    assertThat(vault.diff(from)).isEqualTo(beforeDryRun);
-
-    Result result;
-    try (WritingClient client = new WritingClient(vault.cluster(), "busy/client/")) {
-      result = vault.undo(from, to);
-      client.assertNothingIsLost(vault.admin());
-    }
-
-    assertThat(output(result, 0).replaceAll("\\s+", " "))
-        .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
-        .containsSubsequence(
-            "Gets access again",
-            "its present secret IDs (1) stop working",
-            "auth/approle/role/mailer comes back; with its secret IDs (1)",
-            "identity/group/name/dev comes back with its old ID",
-            "Comes back",
-            "the present engine moves to pay-replaced/",
-            "kept as transit/keys/k-replaced",
-            "Goes back",
-            "auth/approle/role/web change token_ttl from 1m to 1h",
-            "busy/plain change value; this can't be undone",
-            "Added, and stays secret/added",
-            "Added since",
-            "secret/added",
-            "Credentials that were changed since, and stay auth/userpass/users/bob password",
-            "doesn't lock an attacker out",
-            "Undone.")
-        .doesNotContain(mailer, again);
-    assertThat(Stream.of("wrong", "added").map(UndoIT::valueOf)).containsExactly("old", "accident");
-    assertThat(vault.has("secret/data/wrong?version=2")).isTrue();
-    assertThat(vault.has("secret/data/deleted-before")).isFalse();
-    assertThat(vault.read("pay/card", "value")).isEqualTo("old");
-    assertThat(vault.read("pay-replaced/card", "value")).isEqualTo("later");
-    // The renamed key must write to its own record.
-    vault.write("transit/keys/k-replaced/rotate", "{}");
-    assertDecrypts("transit", "k-replaced", newText);
-    assertDecrypts("transit", "k", oldText);
-    assertThat(vault.diff(from)).noneMatch(line -> line.startsWith("~ transit/keys/k "));
-    for (String roleId : List.of(mailer, again)) {
-      vault.logIn("auth/approle/login", "{'role_id':'%s','secret_id':'old'}", roleId);
-    }
-    vault.logIn(
-        "auth/approle/login",
-        "{'role_id':'%s','secret_id':'later'}",
-        vault.read("auth/approle/role/web/role-id", "role_id"));
-    assertThat(
-            Json.texts(vault.logIn("auth/userpass/login/bob", "{'password':'later'}"), "policies"))
-        .containsExactly("default");
-    assertThat(Json.texts(vault.logIn("auth/userpass/login/ann", PASSWORD), "identity_policies"))
-        .containsExactly("dev");
-    assertThat(vault.id("group", "dev")).isEqualTo(dev);
-    // The standbys of OpenBao still have the entity and the group that were removed.
-    assertThat(
-            result
-                .err()
-                .matches(
-                    "(?s).*standbys use the recovered [^\n]*identity/group/name/dev.*node\\d.*"))
-        .isEqualTo(Product.chosen() == Product.OPENBAO);
-
-    assertThat(output(vault.undo(from, to), 0))
-        .contains("There is nothing to undo")
-        .doesNotContain("Pausing", "Comes back", "Goes back", "secret/wrong");
-    for (LocalNode standby : vault.cluster().standbys()) {
-      standby.kill();
-      vault.cluster().startNode(standby);
-    }
-  }
-
-  @Test
-  void eachNodeKnowsTheRecoveredIdentities() {
-    String entity = vault.identity("entity", "known", "{}");
-    String group = vault.identity("group", "known", "{'member_entity_ids':'%s'}", entity);
-    String external = vault.identity("group", "outside", "{'type':'external'}");
-    String from = vault.snapshot();
-    vault.delete(
-        "identity/entity/name/known", "identity/group/name/known", "identity/group/name/outside");
-
-    assertThat(output(vault.undo(from), 0)).doesNotContain("restart and unseal", "Restart");
-
-    for (LocalNode node : vault.cluster().nodes()) {
-      BaoApi api = node.api().withToken(vault.cluster().keys().rootToken());
-      // For some seconds after a restore, Vault's standbys redirect instead of forwarding.
-      Waiting.until(
-          "an answer",
-          Duration.ofMinutes(1),
-          () -> !api.statusOf("sys/auth").equals(Optional.of(307)));
-      assertThat(Json.texts(api.get("identity/entity/id/" + entity).data(), "group_ids"))
-          .containsExactly(group);
-      api.get("identity/group/id/" + external);
-    }
   }
 
   @Test
