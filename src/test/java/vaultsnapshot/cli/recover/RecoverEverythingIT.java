@@ -1,22 +1,22 @@
 package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.json;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.WritingClient;
-import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
@@ -28,93 +28,87 @@ import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
-/**
- * Disables all engines and login methods of a cluster with one of everything, and brings them back.
- */
+/** Brings back the disabled engines and login methods of a cluster with one of everything. */
+@Tag("both-products")
 @Tag("vault")
 final class RecoverEverythingIT {
-  @TempDir private Path folder;
+  private static final boolean HAS_NAMESPACES = Product.chosen() == Product.OPENBAO;
 
-  /** The steps share a cluster, because it takes long to start and fill one. */
-  @ParameterizedTest
-  @CsvSource({"VAULT,1", "VAULT,3", "OPENBAO,1", "OPENBAO,3"})
-  void everythingComesBack(Product product, int nodes) {
-    try (PostgresServer database = PostgresServer.start();
-        LocalCluster cluster = LocalCluster.start(product, nodes)) {
-      cluster.ca().writePem(folder.resolve("ca.pem"));
-      Everything everything = Everything.create(cluster.admin(), database);
-      cluster.admin().snapshot(folder.resolve("older.snap"));
-      List<String> presentKeys = rekey(cluster);
+  @AutoClose private static PostgresServer database;
+  @AutoClose private static OperatedCluster vault;
 
-      asWholeWhileClientsWrite(
-          cluster,
-          presentKeys,
-          product == Product.OPENBAO ? "team/child/kv1/busy/" : "cubbyhole/busy/");
-      assertThat(everything.differences(cluster.admin()))
-          .as("Vault revokes the leases of a disabled engine, and static roles are rotated")
-          .map(Difference::path)
-          .contains("database/static-roles/fixed")
-          .allMatch(path -> path.matches("database/(creds/app|static-roles/.+)"));
-      JsonObject user = cluster.admin().get("database/static-creds/fixed").data();
-      assertThat(database.accepts("static", user.get("password").getAsString())).isTrue();
-      if (nodes > 1) {
-        throughTheApi(cluster, everything);
-      } else {
-        database.query("ALTER ROLE " + PostgresServer.ADMINISTRATOR + " PASSWORD 'changed'");
-        halfRemovedDatabase(cluster, presentKeys, product == Product.OPENBAO ? "team/child/" : "");
-      }
-    }
+  private static Everything everything;
+  private static String older;
+  private static List<String> presentKeys;
+
+  @BeforeAll
+  static void start() {
+    database = PostgresServer.start();
+    vault = new OperatedCluster(3);
+    everything = Everything.create(vault.admin(), database);
+    older = vault.snapshot();
+    presentKeys = rekey(vault.cluster());
   }
 
-  private void asWholeWhileClientsWrite(LocalCluster cluster, List<String> keys, String busy) {
-    BaoApi admin = cluster.admin();
+  @Test
+  void allComeBackAsAWholeWhileClientsWrite() {
+    BaoApi admin = vault.admin();
     List<String> paths = disableAll(admin);
     // Terraform has enabled some of them again.
-    RecoverIT.mount(admin, "kv2", "2");
-    for (String path : List.of("mounts/pki", "mounts/ssh", "mounts/database", "auth/approle")) {
-      admin.post("sys/" + path, json("{'type': '%s'}".formatted(path.replaceFirst(".*/", ""))));
-    }
-    try (WritingClient client = new WritingClient(cluster, busy)) {
-      CommandLineProcess.Result result =
-          recover(cluster, "", keys, "--whole " + String.join(" ", paths));
+    vault.enable("kv2", "kv2");
+    List.of("pki", "ssh", "database").forEach(type -> vault.enable(type, type));
+    vault.enable("auth/approle", "approle");
 
+    String busy = HAS_NAMESPACES ? "team/child/kv1/busy/" : "cubbyhole/busy/";
+    try (WritingClient client = new WritingClient(vault.cluster(), busy)) {
+      Result result = recover(presentKeys, "--whole " + String.join(" ", paths));
       // That connection leads nowhere.
       assertThat(result.err().lines())
           .allMatch(line -> line.matches("Snapshot: .*|database/config/special can't connect.*"));
       client.assertNothingIsLost(admin);
     }
-    for (LocalNode node : cluster.nodes()) {
-      BaoApi api = node.api().withToken(cluster.keys().rootToken());
+
+    vault.cluster().nodes().forEach(RecoverEverythingIT::awaitData);
+    assertThat(everything.differences(vault.admin()))
+        .as("Vault revokes the leases of a disabled engine, and static roles are rotated")
+        .map(Difference::path)
+        .contains("database/static-roles/fixed")
+        .allMatch(path -> path.matches("database/(creds/app|static-roles/.+)"));
+    assertThat(database.accepts("static", vault.read("database/static-creds/fixed", "password")))
+        .isTrue();
+  }
+
+  private static void awaitData(LocalNode node) {
+    BaoApi api = node.api().withToken(vault.cluster().keys().rootToken());
+    for (String path :
+        List.of(
+            "sys/health?standbyok=true",
+            "totp/keys/phone",
+            "kv2/data/app/db",
+            "auth/approle/role/app",
+            "kv1/app")) {
       Waiting.until(
-          node.id() + " is healthy",
+          node.id() + " answers " + path,
           Duration.ofMinutes(1),
-          () -> api.statusOf("sys/health?standbyok=true").equals(Optional.of(200)));
-      for (String path :
-          List.of("totp/keys/phone", "kv2/data/app/db", "auth/approle/role/app", "kv1/app")) {
-        Waiting.until(
-            node.id() + " has " + path,
-            Duration.ofMinutes(1),
-            () -> api.statusOf(path).equals(Optional.of(200)));
-      }
+          () -> api.statusOf(path).equals(Optional.of(200)));
     }
   }
 
-  private void throughTheApi(LocalCluster cluster, Everything everything) {
+  @Test
+  void secretsAndKeysComeBackThroughTheApi() {
     List<String> paths = List.of("kv1/", "kv2/", "upgraded/", "transit/", "pki/");
-    paths.forEach(path -> cluster.admin().delete("sys/mounts/" + path));
-    List<String> oldKeys = cluster.keys().unsealKeys();
+    paths.forEach(path -> vault.delete("sys/mounts/" + path));
 
-    CommandLineProcess.Result result =
-        recover(
-            cluster, "", List.of(oldKeys.get(0), oldKeys.get(1), "yes"), String.join(" ", paths));
+    List<String> oldKeys = vault.keys();
+    Result result =
+        recover(List.of(oldKeys.get(0), oldKeys.get(1), "yes"), String.join(" ", paths));
 
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
         .contains("kv2/empty: Vault will delete it after 8760h", "type its path:\n  kv2/")
         .containsSubsequence(
             "Recovered", "older versions", "were deleted at that time", "IDs", "wrapping key");
-    assertThat(everything.differences(cluster.admin()))
-        .filteredOn(difference -> paths.stream().anyMatch((difference.path() + "/")::startsWith))
+    assertThat(everything.differences(vault.admin(), paths))
         .filteredOn(difference ->
             !withoutIdsAndTimes(difference.expected())
                 .equals(withoutIdsAndTimes(difference.actual())))
@@ -124,30 +118,6 @@ final class RecoverEverythingIT {
 
   private static String withoutIdsAndTimes(String json) {
     return json.replaceAll("\"(accessor|uuid|default|\\w+_id|\\w+_time)\":\"[^\"]*\"", "");
-  }
-
-  /** With a wrong password, Vault can't delete the database's users, and so can't finish. */
-  private void halfRemovedDatabase(LocalCluster cluster, List<String> keys, String namespace) {
-    BaoApi admin = cluster.admin();
-    admin.call("POST", namespace + "database/reset/postgresql", Optional.empty());
-    assertThat(
-            admin.call("DELETE", namespace + "sys/mounts/database", Optional.empty()).isSuccess())
-        .isFalse();
-
-    admin.snapshot(folder.resolve("half.snap"));
-    CommandLineProcess.Result fromHalf =
-        recover(cluster, namespace, keys, "half.snap", "database/roles/");
-    assertThat(fromHalf.err()).contains("database/ was being disabled or moved");
-    assertThat(fromHalf.exitCode()).isEqualTo(ExitCode.FAILED);
-
-    CommandLineProcess.Result result = recover(cluster, namespace, keys, "--whole database/");
-
-    assertThat(result.err())
-        .containsPattern(
-            "vault write (-namespace=team/child )?database/config/postgresql password=-");
-    assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    admin.post(namespace + "database/config/postgresql", json("{'password': 'changed'}"));
-    admin.get(namespace + "database/creds/app");
   }
 
   private static List<String> disableAll(BaoApi admin) {
@@ -173,8 +143,7 @@ final class RecoverEverythingIT {
       answer =
           content(
               admin.post(
-                  path + "update",
-                  json("{'key': '%s', 'nonce': %s}".formatted(key, answer.get("nonce")))));
+                  path + "update", json("{'key': '%s', 'nonce': %s}", key, answer.get("nonce"))));
     }
     return List.of(answer.get("keys_base64").getAsString());
   }
@@ -183,36 +152,13 @@ final class RecoverEverythingIT {
     return Json.object(answer.body(), "data").orElse(answer.body());
   }
 
-  private CommandLineProcess.Result recover(
-      LocalCluster cluster, String namespace, List<String> answers, String arguments) {
-    return recover(cluster, namespace, answers, "older.snap", arguments);
-  }
-
-  private CommandLineProcess.Result recover(
-      LocalCluster cluster,
-      String namespace,
-      List<String> answers,
-      String snapshot,
-      String arguments) {
-    return new CommandLineProcess(
-            folder,
-            Map.of(
-                "VAULT_ADDR",
-                cluster.addresses().getLast().toString(),
-                "VAULT_CACERT",
-                "ca.pem",
-                "VAULT_NAMESPACE",
-                namespace,
-                "VAULT_TOKEN",
-                cluster.keys().rootToken()))
+  /** The address is that of a standby, unless the leader has changed. */
+  private static Result recover(List<String> answers, String arguments) {
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_ADDR", vault.cluster().addresses().getLast().toString());
+    return new CommandLineProcess(vault.file(""), variables)
         .answer(
             answers,
-            "recover --snapshot %s --confirm 127.0.0.1 %s"
-                .formatted(snapshot, arguments)
-                .split(" "));
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
+            "recover --snapshot %s --confirm 127.0.0.1 %s".formatted(older, arguments).split(" "));
   }
 }

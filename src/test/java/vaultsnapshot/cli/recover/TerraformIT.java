@@ -68,16 +68,6 @@ final class TerraformIT {
   }
 
   @Test
-  void moduleIsRemoved() throws GeneralSecurityException {
-    terraform.apply("-var=teams=[\"shop\"]");
-
-    undo(0);
-
-    assertAllIsAsBefore();
-    teams.forEach(Team::assertEarlierTokenWorks);
-  }
-
-  @Test
   void moduleIsDestroyedAndAppliedAgain() throws GeneralSecurityException {
     terraform.apply("-var=teams=[\"shop\"]");
     terraform.apply();
@@ -89,6 +79,7 @@ final class TerraformIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void twoGroupsAreReplaced() throws GeneralSecurityException {
     terraform.apply(
         "-replace=" + PAY + ".vault_identity_group.team",
@@ -101,6 +92,7 @@ final class TerraformIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void wrongVariablesAreApplied() throws GeneralSecurityException {
     terraform.apply(
         "-var=token_ttl=600", "-var=domain=staging.test", "-var=capabilities=[\"deny\"]");

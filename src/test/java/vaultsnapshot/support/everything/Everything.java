@@ -26,10 +26,11 @@ public final class Everything {
     return new Everything(fill(admin, database).checks());
   }
 
-  /** Like {@link #create}, for a cluster whose nodes have the file of {@link IdlePlugin}. */
+  /** Adds large RSA keys and a plugin. The nodes must have the file of {@link IdlePlugin}. */
   public static Everything createWithPlugin(BaoApi admin, PostgresServer database) {
     ClusterData data = fill(admin, database);
     ProductFeatures.registeredPlugin(data);
+    SecretsEngines.addLargeRsaKeys(data);
     return new Everything(data.checks());
   }
 
@@ -59,6 +60,14 @@ public final class Everything {
    * @param admin the other cluster's API with a root token
    */
   public List<Difference> differences(BaoApi admin) {
-    return checks.stream().flatMap(check -> check.compare(admin).stream()).toList();
+    return differences(admin, List.of(""));
+  }
+
+  /** Compares and changes only the data in these folders. */
+  public List<Difference> differences(BaoApi admin, List<String> folders) {
+    return checks.stream()
+        .filter(check -> folders.stream().anyMatch((check.path() + "/")::startsWith))
+        .flatMap(check -> check.compare(admin).stream())
+        .toList();
   }
 }

@@ -14,8 +14,7 @@ final class SecretsEngines {
   private static final String PLAINTEXT = "aGVsbG8=";
 
   private static final List<String> ENCRYPTING_TYPES =
-      List.of(
-          "aes128-gcm96", "aes256-gcm96", "chacha20-poly1305", "rsa-2048", "rsa-3072", "rsa-4096");
+      List.of("aes128-gcm96", "aes256-gcm96", "chacha20-poly1305", "rsa-2048");
 
   private static final List<String> SIGNING_TYPES =
       List.of("ed25519", "ecdsa-p256", "ecdsa-p384", "ecdsa-p521", "rsa-2048");
@@ -36,6 +35,11 @@ final class SecretsEngines {
     engines.totp();
     engines.database(database);
     engines.cloudsAndBrokers();
+  }
+
+  /** Each of these keys takes seconds. */
+  static void addLargeRsaKeys(ClusterData data) {
+    List.of("rsa-3072", "rsa-4096").forEach(new SecretsEngines(data)::encryptingKey);
   }
 
   private void mount(String path, String type) {

@@ -10,9 +10,14 @@ public final class DynamicUsers {
   private DynamicUsers() {}
 
   public static void enable(BaoApi admin, PostgresServer database) {
-    admin.post("sys/mounts/database", Json.of("type", "database"));
+    enable(admin, database, "");
+  }
+
+  /** Takes the path of a namespace with its last slash. */
+  public static void enable(BaoApi admin, PostgresServer database, String namespace) {
+    admin.post(namespace + "sys/mounts/database", Json.of("type", "database"));
     admin.post(
-        "database/config/db",
+        namespace + "database/config/db",
         Json.of(
             "plugin_name",
             "postgresql-database-plugin",
@@ -25,7 +30,7 @@ public final class DynamicUsers {
             "allowed_roles",
             "*"));
     admin.post(
-        "database/roles/app",
+        namespace + "database/roles/app",
         Json.of(
             "db_name", "db",
             "creation_statements", "CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}'"));
