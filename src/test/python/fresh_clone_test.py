@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import pathlib
 import re
+import runpy
 import shutil
 import subprocess
 import sys
@@ -91,6 +92,13 @@ class FreshCloneTest(unittest.TestCase):
                 <testcase classname="A" name="b"><skipped>TestAbortedException: {reason}</skipped></testcase></testsuite>""")
             counts = results.count(self.folder)
             self.assertEqual((1, passes), (counts.passed, counts.all_passed))
+
+    def test_installed_launchers_start(self) -> None:
+        install = runpy.run_path(str(ROOT / "tools/install"))["install"]
+        # Each Python environment has the launcher pip, so this test needs no package.
+        with mock.patch.dict(install.__globals__, INSTALL_FOLDER=self.folder, pip=mock.Mock()):
+            install("linters", "fingerprint")
+        self.assertIn(str(self.folder / "linters"), self.call(str(self.folder / "linters/bin/pip"), "--version").stdout)
 
     def test_new_scripts_need_type_annotations(self) -> None:
         self.write("new-script", "#!/usr/bin/env python3\ndef main(arguments):\n    pass\n")
