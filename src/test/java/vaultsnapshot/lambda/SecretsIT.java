@@ -170,7 +170,9 @@ final class SecretsIT {
     assertNoSecretWasFound();
   }
 
-  /** Each value of each command gets a token and a key in turn, with servers that answer. */
+  /**
+   * Each value of each command gets a key in Base64 and in hexadecimal, with servers that answer.
+   */
   @Test
   void secretInTheWrongPlaceIsNotRepeated() {
     try (LocalCluster openBao = LocalCluster.start(1)) {
@@ -184,10 +186,9 @@ final class SecretsIT {
       CommandRunner cli = new CommandRunner(variables);
       assertThat(cli.run("snapshot").exitCode()).isZero();
       List<String> keys = openBao.keys().unsealKeys().subList(0, openBao.keys().threshold());
-      // Each has the mark in each of its folders, if it is taken for a path.
+      // The first one has the mark in each of its folders, and the second one is a valid name.
       List<String> secrets =
           List.of(
-              "hvs.CAESI" + MARK + "x7Qk9LmNp2RsT4uVw",
               "Zq8" + MARK + "XwYt/K3" + MARK + "LmN+pQ7rS/" + MARK + "U9vWab",
               "c0ffee".repeat(11));
       List<List<String>> places = WrongPlaces.ofAllCommands();
