@@ -95,7 +95,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private static LocalCluster start(
       Path program, int count, Consumer<JsonObject> changes, boolean withShares, String... keys) {
-    WorkFolder folder = WorkFolder.temporary("cluster");
+    WorkFolder folder = WorkFolder.forCluster();
     LocalCa ca = new LocalCa();
     List<LocalNode> nodes = new ArrayList<>();
     try {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  */
 public final class WorkFolder implements AutoCloseable {
   private static final int DELETION_ATTEMPTS = 100;
+  private static final Path MEMORY = Path.of("/dev/shm");
+  private static final long MIN_MEMORY_BYTES = 4_000_000_000L;
 
   private final Path path;
   private final Lock lock = new ReentrantLock();
@@ -33,6 +35,22 @@ public final class WorkFolder implements AutoCloseable {
   public static WorkFolder temporary(String name) {
     try {
       return new WorkFolder(Files.createTempDirectory("vault-snapshot-" + name + "-"));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /**
+   * Creates a folder for a cluster. Raft waits for the disk at each write, so the folder is in
+   * memory if the system property {@code clustersInMemory} allows that, and there is enough space.
+   */
+  static WorkFolder forCluster() {
+    if (!Boolean.getBoolean("clustersInMemory")
+        || MEMORY.toFile().getUsableSpace() < MIN_MEMORY_BYTES) {
+      return temporary("cluster");
+    }
+    try {
+      return new WorkFolder(Files.createTempDirectory(MEMORY, "vault-snapshot-cluster-"));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
