@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,26 @@ public final class CommandLineProcess {
   public CommandLineProcess(Path folder, Map<String, String> environment) {
     this.folder = folder;
     this.environment = Map.copyOf(environment);
+  }
+
+  /**
+   * Creates a runner for {@code open}, which finds only this server. Don't run that command with
+   * Vault in the test's JVM. It starts Vault without HOME, and the Snowflake driver in Vault then
+   * creates its {@code .cache} in the current folder.
+   */
+  public static CommandLineProcess withServer(
+      Path server, Path folder, Map<String, String> environment) {
+    try {
+      Path programs = Files.createTempDirectory(folder, "programs");
+      // The first programs with these names hide all others.
+      Files.createSymbolicLink(programs.resolve("vault"), server);
+      Files.createSymbolicLink(programs.resolve("bao"), server);
+      Map<String, String> all = new HashMap<>(environment);
+      all.put("PATH", programs + ":" + System.getenv("PATH"));
+      return new CommandLineProcess(folder, all);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   /** The exit code and output of a run. */

@@ -115,6 +115,10 @@ final class DeployIT {
     String screen = run(check);
     assertThat(screen).contains("All is well.", "exit 0");
     assertThat(screen.lines()).hasSizeLessThan(16);
+    assertThat(run("./vault-snapshot status"))
+        .containsPattern(
+            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +never +none")
+        .contains("exit 0");
 
     String byHand = Page.read("docs/backup.md").command("./vault-snapshot backup");
     assertThat(run(byHand + "\n./vault-snapshot list"))
@@ -127,7 +131,6 @@ final class DeployIT {
   }
 
   @Test
-  @Order(2)
   void documentedRestoreTestIsRecordedAndPrintsNoSecret() throws Exception {
     String job = Page.read("docs/restore-test.md").blocks("crontab").lines().toList().getLast();
     stack.writeSecret("canary", "the-canary-value");
@@ -138,9 +141,7 @@ final class DeployIT {
         .contains("passed. This is recorded.", "exit 0")
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
-        .containsPattern(
-            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +passed, \\d+ min ago +none")
-        .contains("exit 0");
+        .containsPattern("production .* +- +passed, \\d+ min ago");
     assertThat(run(command.replace("secret/canary", "secret/missing")))
         .contains("failed. This is recorded.", "exit 2");
   }

@@ -15,11 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
-import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -184,11 +184,7 @@ final class DeployedStack implements AutoCloseable {
     Path command =
         Files.writeString(
             project.resolve("vault-snapshot"),
-            "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -Djavax.net.ssl.trustStore='%s' -Djavax.net.ssl.trustStorePassword=%s -jar '%s' \"$@\"\n"
-                .formatted(
-                    aws.trustStore(),
-                    LocalCa.TRUST_STORE_PASSWORD,
-                    InstalledTools.commandLineJar()));
+            "#!/bin/sh\nexec %s \"$@\"\n".formatted(CommandLineProcess.inShell(aws)));
     assertThat(command.toFile().setExecutable(true)).isTrue();
   }
 

@@ -15,11 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -44,7 +41,6 @@ import vaultsnapshot.support.servers.Waiting;
  * a random order. To try another order, set the system property {@code seed}.
  */
 @Tag("both-products")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RecoverDamageIT {
   @TempDir private static Path folder;
   private static PostgresServer database;
@@ -52,8 +48,46 @@ final class RecoverDamageIT {
   private static BaoApi admin;
   private static List<String> namespaces;
 
+  private static Result planWithoutOverwrite;
+  private static Result recovered;
+  private static WritingClient client;
+
+  /** The lines of {@code diff} right after the recovery, without the additions. */
+  private static List<String> left;
+
   @BeforeAll
-  static void damage() {
+  static void damageAndRecover() throws IOException {
+    damage();
+    planWithoutOverwrite =
+        run(
+            "recover",
+            "--snapshot",
+            "before.snap",
+            "--dry-run",
+            "auth/approle/",
+            "auth/userpass/users/judy",
+            "auth/approle/salt",
+            "transit/keys/again",
+            "sys/audit/file");
+    Files.write(folder.resolve("undo.txt"), recoverableLines());
+    try (WritingClient writing = new WritingClient(cluster, "busy/client/")) {
+      client = writing;
+      recovered =
+          run(
+              "recover",
+              "--snapshot",
+              "before.snap",
+              "--overwrite",
+              "--paths",
+              "undo.txt",
+              "--confirm",
+              "127.0.0.1");
+    }
+    assertThat(recovered.exitCode()).as(recovered.out() + recovered.err()).isZero();
+    left = recoverableLines().stream().filter(line -> !line.startsWith("+")).toList();
+  }
+
+  private static void damage() {
     database = PostgresServer.start();
     cluster = LocalCluster.start(3);
     admin = cluster.admin();
@@ -125,25 +159,13 @@ final class RecoverDamageIT {
   }
 
   @Test
-  @Order(1)
   void withoutOverwriteOnlyMissingItemsArePlanned() {
-    Result plan =
-        run(
-            "recover",
-            "--snapshot",
-            "before.snap",
-            "--dry-run",
-            "auth/approle/",
-            "auth/userpass/users/judy",
-            "auth/approle/salt",
-            "transit/keys/again",
-            "sys/audit/file");
-    assertThat(plan.out())
+    assertThat(planWithoutOverwrite.out())
         .containsSubsequence(
             "Missing in Vault: 1\n  auth/approle/role/mailer: with its secret IDs (3)",
             "[pause]\n",
             "add --overwrite: 1\n  auth/approle/role/web");
-    assertThat(plan.err())
+    assertThat(planWithoutOverwrite.err())
         .contains(
             "Not recovered: 4",
             "It was created again",
@@ -153,36 +175,35 @@ final class RecoverDamageIT {
   }
 
   @Test
-  @Order(2)
-  void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() throws IOException {
-    Files.write(folder.resolve("undo.txt"), recoverableLines());
-    Result result;
-    try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
-      result =
-          run(
-              "recover",
-              "--snapshot",
-              "before.snap",
-              "--overwrite",
-              "--paths",
-              "undo.txt",
-              "--confirm",
-              "127.0.0.1");
-      client.assertNothingIsLost(admin);
-    }
+  void onePauseLosesNoWrite() {
+    assertThat(recovered.out()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
+    client.assertNothingIsLost(admin);
+  }
 
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
-    assertThat(result.out())
-        .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
+  @Test
+  void planNamesSideEffects() {
+    assertThat(recovered.out())
         .contains(
             "move it back from elsewhere/",
             "database/static-roles/fixed: its password is rotated afterwards [pause]",
             ", which a login has created");
+  }
+
+  @Test
+  void outputHasNoSecret() {
     // The plan names the fields of KV secrets.
-    assertThat((result.out() + result.err()).replace("CANARY-name", ""))
+    assertThat((recovered.out() + recovered.err()).replace("CANARY-name", ""))
         .doesNotContain(Incident.CANARY);
-    assertThat(result.err().matches("(?s).*standbys use the recovered [^\n]*auth/jwt/config.*"))
+  }
+
+  @Test
+  void standbysThatNeedARestartAreNamed() {
+    assertThat(recovered.err().matches("(?s).*standbys use the recovered [^\n]*auth/jwt/config.*"))
         .isEqualTo(Product.chosen() == Product.OPENBAO);
+  }
+
+  @Test
+  void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() {
     Map<String, String> expected = new HashMap<>();
     for (String namespace : namespaces) {
       Map.of(
@@ -211,8 +232,7 @@ final class RecoverDamageIT {
     }
     expected.put("database/config/postgresql", "its old password");
 
-    String plan = result.out().substring(0, result.out().indexOf("[y/N]"));
-    List<String> left = recoverableLines().stream().filter(line -> !line.startsWith("+")).toList();
+    String plan = recovered.out().substring(0, recovered.out().indexOf("[y/N]"));
     assertThat(left)
         .allSatisfy(line -> {
           String path = line.split(" +", -1)[1];
@@ -223,17 +243,14 @@ final class RecoverDamageIT {
         });
   }
 
-  /** The first test shows that a transit key that was created again is refused. */
+  /** A transit key that was created again is refused, as the plan without --overwrite shows. */
   private static List<String> recoverableLines() {
-    return run("diff", "before.snap")
-        .out()
-        .lines()
-        .filter(line -> !line.contains("transit/keys/again"))
-        .toList();
+    Result diff = run("diff", "before.snap");
+    assertThat(diff.exitCode()).as(diff.err()).isZero();
+    return diff.out().lines().filter(line -> !line.contains("transit/keys/again")).toList();
   }
 
   @Test
-  @Order(3)
   void oldLoginsAndCredentialsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
       // For some seconds after a restore, Vault's standbys redirect instead of forwarding.
@@ -249,7 +266,7 @@ final class RecoverDamageIT {
         node.api().post(namespace + "auth/approle/login", login("mailer", 0));
         node.api().post(namespace + "auth/approle/login", login("web", 1));
         node.api().post(namespace + "auth/userpass/login/ivan", Json.of("password", "CANARY-1"));
-        node.api().post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
+
         node.api().post(namespace + "auth/partners/login/pat", Json.of("password", "CANARY"));
       }
     }
@@ -275,8 +292,10 @@ final class RecoverDamageIT {
   }
 
   @Test
-  @Order(4)
   void oldCredentialsComeBackOnlyForTypedPaths() {
+    for (String namespace : namespaces) {
+      admin.post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
+    }
     admin.post(
         "auth/approle/role/locked-out/custom-secret-id", Json.of("secret_id", "CANARY-secret-2"));
     Result result =
@@ -311,7 +330,6 @@ final class RecoverDamageIT {
 
   /** A deleted role leaves its accessors behind, and the server deletes them once a minute. */
   @Test
-  @Order(5)
   void leftoversThatVanishAfterThePlanComeBackToo() throws IOException {
     admin.delete("auth/approle/role/mailer");
     admin.delete("sys/policies/acl/app-mail");
@@ -344,7 +362,6 @@ final class RecoverDamageIT {
   }
 
   @Test
-  @Order(6)
   void wholeEngineAndSingleItemsShareOnePause() {
     admin.delete("sys/mounts/kv1");
     admin.delete("auth/userpass/users/ivan");
@@ -375,24 +392,27 @@ final class RecoverDamageIT {
   }
 
   @Test
-  @Order(7)
   void itemsThatNoLongerFitAreRefusedBeforeTheQuestion() {
-    admin.delete("auth/approle/role/mailer");
-    admin.post("auth/approle/role/svc5/role-id", Json.of("role_id", "CANARY-mailer"));
-    admin.delete("sys/auth/partners");
-    new BaoSetup(admin).enableAuth("userpass", "partners");
+    admin.post("auth/approle/role/lost", Json.of("role_id", "taken"));
+    new BaoSetup(admin).enableAuth("userpass", "guests");
+    admin.post("auth/guests/users/pat", Json.of("password", "secret"));
+    admin.snapshot(folder.resolve("fitting.snap"));
+    admin.delete("auth/approle/role/lost");
+    admin.post("auth/approle/role/taker", Json.of("role_id", "taken"));
+    admin.delete("sys/auth/guests");
+    new BaoSetup(admin).enableAuth("userpass", "guests");
 
     Result result =
         run(
             "recover",
             "--snapshot",
-            "before.snap",
-            "auth/approle/role/mailer",
-            "auth/partners/users/pat");
+            "fitting.snap",
+            "auth/approle/role/lost",
+            "auth/guests/users/pat");
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err())
-        .contains("Another role has its role ID", "recover --whole auth/partners/");
+        .contains("Another role has its role ID", "recover --whole auth/guests/");
     assertThat(result.out()).contains("Nothing was changed.");
   }
 

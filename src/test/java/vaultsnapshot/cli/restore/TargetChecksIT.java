@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -67,6 +68,8 @@ final class TargetChecksIT {
   private static String ofOpenBao;
   private static String ofOldVault;
   private static String ofNewVault;
+
+  private static Optional<Result> upgrade = Optional.empty();
 
   private enum Way {
     PLAIN,
@@ -244,7 +247,7 @@ final class TargetChecksIT {
   @Test
   @Order(2)
   void policyThatTheNewerVersionRefusesIsNoSuccess() {
-    Result moved = cli(newVault, transit()).run(move(ofOldVault));
+    Result moved = upgrade();
 
     assertThat(moved.exitCode()).as(moved.out() + moved.err()).isEqualTo(ExitCode.FAILED);
     assertThat(moved.out())
@@ -258,6 +261,7 @@ final class TargetChecksIT {
   @Test
   @Order(3)
   void newerDataIsNamedAfterARollback() {
+    upgrade();
     newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
     String upgraded = snapshot(newVault, "upgraded");
 
@@ -277,10 +281,11 @@ final class TargetChecksIT {
     succeed(cli.run("snapshot"));
     assertThat(succeed(cli.run("restore", "newest", "--dry-run")).out())
         .doesNotContain("the older");
-    Map<String, String> withOldProgram = new HashMap<>(cli.variables());
-    withOldProgram.putAll(transit());
-    withOldProgram.put("PATH", InstalledTools.oldVault().getParent().toString());
-    succeed(new CommandRunner(withOldProgram).run("open", "newest", "--", "/bin/sh", "-c", "exit"));
+    Map<String, String> withTransit = new HashMap<>(cli.variables());
+    withTransit.putAll(transit());
+    succeed(
+        CommandLineProcess.withServer(InstalledTools.oldVault(), folder, withTransit)
+            .run("open", "newest", "--", "true"));
   }
 
   @Test
@@ -300,6 +305,12 @@ final class TargetChecksIT {
     try (InputStream after = Files.newInputStream(Path.of(snapshot(openBao, "moved")))) {
       assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(standby);
     }
+  }
+
+  /** Moves the old Vault's data into the new one, unless another test has done that. */
+  private static Result upgrade() {
+    upgrade = upgrade.or(() -> Optional.of(cli(newVault, transit()).run(move(ofOldVault))));
+    return upgrade.orElseThrow();
   }
 
   private static Result dryRunOnOldVault(Way way, Map<String, String> variables) {
@@ -335,10 +346,8 @@ final class TargetChecksIT {
   }
 
   private static Result open(Path program, LocalCluster source, String snapshot) {
-    Map<String, String> variables = new HashMap<>(transit());
-    variables.put("PATH", program.getParent().toString());
-    return cli(source, variables)
-        .answer(unsealKeys(openBao), "open", snapshot, "--", "/bin/sh", "-c", "exit");
+    return CommandLineProcess.withServer(program, folder, cli(source, transit()).variables())
+        .answer(unsealKeys(openBao), "open", snapshot, "--", "true");
   }
 
   private static String[] move(String snapshot) {

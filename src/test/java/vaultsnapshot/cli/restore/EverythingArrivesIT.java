@@ -1,4 +1,4 @@
-package vaultsnapshot.cli;
+package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.servers.Product.OPENBAO;
@@ -23,8 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.everything.Difference;
@@ -257,13 +259,10 @@ final class EverythingArrivesIT {
 
   @ParameterizedTest
   @CsvSource({"VAULT,VAULT", "VAULT,OPENBAO", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
-  void open(Product from, Product to, @TempDir Path programs) throws IOException {
-    // The first programs with these names hide all others.
-    Files.createSymbolicLink(programs.resolve("vault"), to.program());
-    Files.createSymbolicLink(programs.resolve("bao"), to.program());
+  void open(Product from, Product to) throws IOException {
     Original original = ORIGINALS.get(from);
     Running opened =
-        new CommandLineProcess(folder, Map.of("PATH", programs + ":" + System.getenv("PATH")))
+        CommandLineProcess.withServer(to.program(), folder, Map.of())
             .start(original.keys(), "open", original.snapshot());
     try {
       BaoApi admin = opened.awaitTemporaryServer();
