@@ -723,10 +723,13 @@
               <reportsDirectory>${project.build.directory}/${it.run}-reports</reportsDirectory>
               <summaryFile>${project.build.directory}/${it.run}-reports/summary.xml</summaryFile>
               <tempDir>${it.run}-temp</tempDir>
+              <!-- In this order, the longest classes start early, and short ones end the run. -->
+              <runOrder>reversealphabetical</runOrder>
               <!-- The optimising compiler would only take time from the servers. -->
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
               <systemPropertyVariables>
                 <lambda.jvm.flags>${lambda.jvm.flags}</lambda.jvm.flags>
+                <clustersInMemory>true</clustersInMemory>
               </systemPropertyVariables>
             </configuration>
             <executions>
@@ -802,7 +805,6 @@
             <executions>
               <execution>
                 <id>fuzz-classpath</id>
-                <phase>test-compile</phase>
                 <goals>
                   <goal>build-classpath</goal>
                 </goals>
