@@ -42,9 +42,9 @@ public final class CommandLineProcess {
   }
 
   /**
-   * Creates a runner for {@code open}, which finds only this server. Don't run that command with
-   * Vault in the test's JVM. It starts Vault without HOME, and the Snowflake driver in Vault then
-   * creates its {@code .cache} in the current folder.
+   * Creates a runner for {@code open}, which finds only this server. That command starts the server
+   * without HOME. The Snowflake driver in Vault 1.19.0 then creates its {@code .cache} in the
+   * current folder, which is the checkout for a command in the test's JVM.
    */
   public static CommandLineProcess withServer(
       Path server, Path folder, Map<String, String> environment) {

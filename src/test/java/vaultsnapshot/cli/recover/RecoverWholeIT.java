@@ -282,11 +282,15 @@ final class RecoverWholeIT {
     assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
     assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
 
-    String twice = "for i in 1 2; do vault secrets list >/dev/null || exit; done";
-    CommandLineProcess.Result opened =
-        CommandLineProcess.withServer(Product.chosen().program(), programs, Map.of())
-            .answer(keys(), "open", paused, "--", "sh", "-c", twice);
-    assertThat(opened.exitCode()).as(opened.err()).isZero();
+    Path program =
+        Files.createSymbolicLink(
+            programs.resolve(Product.chosen().program().getFileName()), Product.chosen().program());
+    TestCommandLine opener =
+        new TestCommandLine(Map.of("PATH", programs + ":" + System.getenv("PATH")));
+    String twice = "for i in 1 2; do \"$0\" secrets list >/dev/null || exit; done";
+    assertThat(opener.run(keys(), "open", paused, "--", "sh", "-c", twice, program.toString()))
+        .as(opener::err)
+        .isZero();
   }
 
   @Test
