@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
+import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -44,6 +45,7 @@ import vaultsnapshot.support.servers.Waiting;
 final class RecoverDamageIT {
   @TempDir private static Path folder;
   private static PostgresServer database;
+  private static OperatedCluster vault;
   private static LocalCluster cluster;
   private static BaoApi admin;
   private static List<String> namespaces;
@@ -89,10 +91,11 @@ final class RecoverDamageIT {
 
   private static void damage() {
     database = PostgresServer.start();
-    cluster = LocalCluster.start(3);
+    vault = new OperatedCluster(3);
+    cluster = vault.cluster();
     admin = cluster.admin();
     namespaces = Product.chosen() == Product.VAULT ? List.of("") : List.of("", "team/child/");
-    cluster.ca().writePem(folder.resolve("ca.pem"));
+
     Everything.create(admin, database);
     Incident incident = Incident.prepare(admin);
     new BaoSetup(admin).kv("busy");
@@ -154,7 +157,7 @@ final class RecoverDamageIT {
 
   @AfterAll
   static void stop() {
-    cluster.close();
+    vault.close();
     database.close();
   }
 
@@ -334,7 +337,7 @@ final class RecoverDamageIT {
     admin.delete("auth/approle/role/mailer");
     admin.delete("sys/policies/acl/app-mail");
     Running recovery =
-        command()
+        new CommandLineProcess(folder, vault.variables())
             .start(
                 "recover",
                 "--snapshot",
@@ -344,7 +347,7 @@ final class RecoverDamageIT {
                 "auth/approle/role/mailer",
                 "sys/policies/acl/app-mail");
     try (PrintWriter input = new PrintWriter(recovery.process().outputWriter(), true)) {
-      unsealKeys().forEach(input::println);
+      vault.keys().forEach(input::println);
       recovery.awaitOutput("[y/N]");
       // The second one starts only when the first has ended.
       for (int i = 0; i < 2; i++) {
@@ -428,21 +431,13 @@ final class RecoverDamageIT {
     return admin.get("identity/%s/name/%s".formatted(kind, name)).data().get("id").getAsString();
   }
 
+  /** Finds the files that the arguments name in the folder, and agrees to all questions. */
   private static Result run(String... arguments) {
-    return command()
-        .answer(Stream.concat(unsealKeys().stream(), Stream.of("yes")).toList(), arguments);
-  }
-
-  private static List<String> unsealKeys() {
-    return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
-  }
-
-  private static CommandLineProcess command() {
-    return new CommandLineProcess(
-        folder,
-        Map.of(
-            "VAULT_ADDR", cluster.leader().address().toString(),
-            "VAULT_CACERT", "ca.pem",
-            "VAULT_TOKEN", cluster.keys().rootToken()));
+    return vault.run(
+        new TestCommandLine(vault.variables()),
+        List.of("yes"),
+        Stream.of(arguments)
+            .map(word -> word.matches(".*[.](snap|txt)") ? folder.resolve(word).toString() : word)
+            .toArray(String[]::new));
   }
 }
