@@ -29,6 +29,8 @@ public final class UnknownContent {
   }
 
   /**
+   * Refuses if the list isn't empty.
+   *
    * @param subject the snapshot, as the beginning of a sentence
    * @param unknown what the verifier has listed
    */
