@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -35,9 +36,13 @@ final class EarlyDeletionsIT {
   private final String bucket = "replica-" + UUID.randomUUID();
   private final S3Client s3 = LocalAws.shared().s3();
 
+  @BeforeEach
+  void createBucket() {
+    LocalAws.shared().createBucket(bucket);
+  }
+
   /** Stores six hourly snapshots, and returns the key of the one that represents the month. */
   private String storeSnapshots(String days) {
-    LocalAws.shared().createBucket(bucket);
     for (int hour = 0; hour < 6; hour++) {
       store(key(month.plus(Duration.ofHours(hour))), days);
     }
@@ -106,6 +111,19 @@ final class EarlyDeletionsIT {
     String hourly = key(month.plus(Duration.ofHours(1)));
     delete(hourly);
     assertThat(deletedEarly(policyOfPage(), Map.of())).containsExactly(hourly);
+  }
+
+  @Test
+  void earlierSnapshotOfTheSameDayCantShortenTheDays() throws IOException {
+    storeSnapshots(USUAL);
+    String forged = key(month.minus(Duration.ofHours(2)));
+    String real = key(month.minus(Duration.ofHours(1)));
+    store(forged, "1,1,1,1");
+    store(real, "365,365,365,365");
+    store(key(Instant.now()), "1,1,1,1");
+    delete(forged);
+    delete(real);
+    assertThat(deletedEarly(policyOfPage(), Map.of())).containsExactly(real);
   }
 
   @Test

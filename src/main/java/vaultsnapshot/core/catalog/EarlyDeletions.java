@@ -1,22 +1,17 @@
 package vaultsnapshot.core.catalog;
 
 import java.io.IOException;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.catalog.Retention.Stay;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.DeletedObject;
+import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Task;
 
 /**
@@ -66,37 +61,23 @@ public record EarlyDeletions(SnapshotCatalog catalog) {
   private Map<SnapshotName, RetentionDays> days(
       Map<SnapshotName, DeletedObject> deleted, SnapshotListing folder)
       throws IOException, InterruptedException {
-    Map<SnapshotName, RetentionDays> days = new HashMap<>();
+    Map<SnapshotName, RetentionDays> days = new ConcurrentHashMap<>();
     Optional<RetentionDays> given = catalog.bucket().settings().retentionDays();
     if (given.isPresent()) {
       deleted.keySet().forEach(name -> days.put(name, given.get()));
       return days;
     }
     Optional<RetentionDays> newest = newestDays(folder);
-    for (List<SnapshotName> ofOneDay : byDay(deleted)) {
-      RetentionDays then =
-          storedDays(Objects.requireNonNull(deleted.get(ofOneDay.getFirst()))).orElse(USUAL_DAYS);
-      ofOneDay.forEach(name -> days.put(name, newest.map(then::orLonger).orElse(then)));
-    }
+    // No snapshot can stand for another one, because any of them can be forged.
+    ParallelCalls.run(calls -> {
+      for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
+        calls.add(() -> {
+          RetentionDays then = storedDays(each.getValue()).orElse(USUAL_DAYS);
+          days.put(each.getKey(), newest.map(then::orLonger).orElse(then));
+        });
+      }
+    });
     return days;
-  }
-
-  /**
-   * Reading a snapshot's settings costs a request, so the first one that S3 stored on a day stands
-   * for the others. Manual snapshots often have no settings, and so stand only for each other.
-   */
-  private static Collection<List<SnapshotName>> byDay(Map<SnapshotName, DeletedObject> deleted) {
-    record Group(Instant day, boolean manual) {}
-    return deleted.entrySet().stream()
-        .sorted(Comparator.comparing(each -> each.getValue().storedAt()))
-        .collect(
-            Collectors.groupingBy(
-                each ->
-                    new Group(
-                        each.getValue().storedAt().truncatedTo(ChronoUnit.DAYS),
-                        each.getKey().manual()),
-                Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
-        .values();
   }
 
   /** This needs s3:GetObjectVersion, which read-only credentials can lack. */
