@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -45,7 +46,9 @@ public final class SnapshotSelector {
         selected.read(
             context,
             "Reading",
-            file -> ForeignFile.refusal(file, selected.location(), Path.of("")));
+            file ->
+                ForeignFile.refusal(
+                    file, selected.location(), AwsProfileChoice.typedOptions(), Path.of("")));
     if (refusal.isPresent()) {
       throw refusal.get();
     }

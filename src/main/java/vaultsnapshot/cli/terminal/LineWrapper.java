@@ -29,8 +29,13 @@ final class LineWrapper {
 
   static String wrap(String text, int width) {
     return Stream.of(text.split("\n", -1))
-        .map(line -> line.length() <= width ? line : wrapLine(line, width))
+        .map(line -> line.length() <= width || isPipeline(line) ? line : wrapLine(line, width))
         .collect(Collectors.joining("\n"));
+  }
+
+  /** Whatever its programs are, it is indented and writes into a file. */
+  private static boolean isPipeline(String line) {
+    return line.matches("  .* > \\S+");
   }
 
   private static String wrapLine(String line, int width) {

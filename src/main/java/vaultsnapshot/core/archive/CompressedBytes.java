@@ -74,6 +74,11 @@ final class CompressedBytes {
     return sizeBytes;
   }
 
+  /** Returns the number of bytes before the one that {@link #read} returns next. */
+  long usedBytes() {
+    return sizeBytes - (limit - position);
+  }
+
   private DamagedArchiveException endedEarly() {
     return DamagedArchiveException.brokenOff(
         "it ended early, after %d bytes, in %s. A server, a connection or a copy cut it off"

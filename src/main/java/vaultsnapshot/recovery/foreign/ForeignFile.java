@@ -16,41 +16,50 @@ import vaultsnapshot.recovery.foreign.Format.Kind;
 
 /** Refuses a file that isn't a plain snapshot, and says what it is and what to do. */
 public final class ForeignFile {
-  private ForeignFile() {}
+  private final String location;
+  private final String awsOptions;
+  private final Path folder;
+
+  /** The name of the new file, without its ending. */
+  private final String stem;
+
+  private ForeignFile(String location, String awsOptions, Path folder) {
+    this.location = location;
+    this.awsOptions = awsOptions;
+    this.folder = folder;
+    this.stem = freeName("repaired", folder);
+  }
 
   /**
    * Returns why Vault can't restore the file as it is. Of a plain snapshot, it reads only the
    * beginning, and returns nothing: that one can still be damaged.
    *
    * @param location the file's path, or its address in S3
+   * @param awsOptions those that a download needs, each after a blank
    * @param folder where the user will run the printed command, which overwrites nothing there
    */
-  public static Optional<ExplainedException> refusal(InputStream file, String location, Path folder)
-      throws IOException {
-    String stem = freeName("repaired", folder);
-    return new Layers(stem).examine(file).map(found -> explain(found, location, folder, stem));
+  public static Optional<ExplainedException> refusal(
+      InputStream file, String location, String awsOptions, Path folder) throws IOException {
+    InputStream in = Layers.buffer(file);
+    byte[] start = Layers.peek(in);
+    ForeignFile foreign = new ForeignFile(location, awsOptions, folder);
+    return new Layers(foreign.stem)
+        .examine(start, in)
+        .map(foreign::explain)
+        .map(message ->
+            Format.isRepacked(start)
+                ? new ExplainedException(message)
+                : DamagedArchiveException.ofOtherFile(message));
   }
 
-  private static ExplainedException explain(
-      Finding found, String location, Path folder, String stem) {
-    String steps =
-        found
-            .filters()
-            .map(filters -> steps(found, filters, location, folder, stem + ".snap"))
-            .orElse(found.advice());
-    String message =
-        "%s isn't a plain snapshot. It is %s. %s"
-            .formatted(
-                Printable.line(location), String.join(". Inside is ", found.layers()), steps);
-    boolean isOnlyPacked =
-        !found.isMangled() && (found.kind() == Kind.PACKED || found.kind() == Kind.SNAPSHOT);
-    return isOnlyPacked
-        ? new ExplainedException(message.strip())
-        : DamagedArchiveException.ofOtherFile(message.strip());
+  private String explain(Finding found) {
+    String steps = found.filters().map(filters -> steps(found, filters)).orElse(found.advice());
+    return "%s isn't a plain snapshot. It is %s. %s"
+        .formatted(Printable.line(location), String.join(". Inside is ", found.layers()), steps)
+        .strip();
   }
 
-  private static String steps(
-      Finding found, List<String> filters, String location, Path folder, String result) {
+  private String steps(Finding found, List<String> filters) {
     String steps =
         found.kind() == Kind.SNAPSHOT
             ? "To get the snapshot out, run this, and use the new file:"
@@ -58,12 +67,12 @@ public final class ForeignFile {
     String input = Printable.shellWord(location);
     if (location.startsWith("s3://")) {
       String copy = freeName("packed", folder) + ".snap";
-      steps += "\n  aws s3 cp %s %s".formatted(input, copy);
+      steps += "\n  aws s3 cp %s %s%s".formatted(input, copy, awsOptions);
       input = copy;
     }
     List<String> pipeline = new ArrayList<>(filters);
     pipeline.set(0, filters.getFirst() + " < " + input);
-    return "%s\n  %s > %s".formatted(steps, String.join(" | ", pipeline), result);
+    return "%s\n  %s > %s.snap".formatted(steps, String.join(" | ", pipeline), stem);
   }
 
   private static String freeName(String stem, Path folder) {

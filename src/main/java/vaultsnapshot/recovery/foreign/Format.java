@@ -18,7 +18,7 @@ enum Format {
   TERMINAL(
       "(?=" + Format.TEXT + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
       "a terminal's output, as of 'ssh -t' or 'kubectl exec -t', with changed line ends",
-      Kind.MANGLED),
+      Kind.PACKED),
   CONSUL(
       "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
       "a snapshot of Consul",
@@ -86,7 +86,7 @@ enum Format {
       Kind.UNUSABLE,
       "That usually loses data for good. Copy the original again as a binary file, or use another snapshot."),
   AFTER_TEXT(
-      Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a program's output with text in front", Kind.MANGLED),
+      Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a program's output with text in front", Kind.PACKED),
   // PowerShell writes UTF-16, which has a zero after each of these characters.
   BASE64(
       Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
@@ -123,6 +123,10 @@ enum Format {
 
   private static final String READ_IT = "Read it to see what it is.";
 
+  /** Another gzip file, or a tar archive that doesn't begin like a snapshot. */
+  private static final Pattern REPACKED_IN_GZIP =
+      Pattern.compile("\\x1f\\x8b|(?!meta\\.json\\x00).{257}ustar", Pattern.DOTALL);
+
   /** In an archive, the file of the latest kind counts. */
   enum Kind {
     /** Unpacking it has failed. */
@@ -132,9 +136,9 @@ enum Format {
     /** Is a backup or a part of one, but no snapshot can be made of it. */
     UNUSABLE,
     ENCRYPTED,
+    /** Was packed or changed on its way, and that can be undone. */
     PACKED,
-    /** Was changed on its way, but that can be undone. */
-    MANGLED,
+
     SNAPSHOT
   }
 
@@ -170,6 +174,20 @@ enum Format {
         .orElseThrow();
   }
 
+  /**
+   * Returns whether a file has one of the usual ways to pack a snapshot again as its outer layer.
+   * Scripts rely on another exit code for these, whatever is inside.
+   */
+  static boolean isRepacked(byte[] start) {
+    return switch (of(start)) {
+      case TAR, ZIP, XZ, ZSTD, BZIP2, GIT_LFS -> true;
+      // This is the beginning of a gzip file.
+      case BASE64 -> text(start).startsWith("H4sI");
+      case GZIP -> REPACKED_IN_GZIP.matcher(text(gunzip(start))).lookingAt();
+      default -> false;
+    };
+  }
+
   /** Returns how many bytes the signature of this format has matched. */
   int lengthIn(byte[] start) {
     Matcher match = matcher(start);
@@ -177,7 +195,11 @@ enum Format {
   }
 
   private Matcher matcher(byte[] start) {
-    return signature.matcher(new String(start, StandardCharsets.ISO_8859_1));
+    return signature.matcher(text(start));
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
   /** Returns as much as can be unpacked, which is nothing if it isn't a gzip file. */

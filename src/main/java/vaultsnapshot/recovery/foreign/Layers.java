@@ -28,17 +28,20 @@ record Layers(String newFolder) {
   /** An archive can contain itself. */
   private static final int MAX_DEPTH = 8;
 
-  /** Returns nothing for a plain snapshot, also if it is damaged. */
-  Optional<Finding> examine(InputStream file) throws IOException {
-    InputStream in = buffer(file);
-    byte[] start = peek(in);
+  /**
+   * Returns nothing for a plain snapshot, also if it is damaged.
+   *
+   * @param in the whole file
+   * @param start its first bytes
+   */
+  Optional<Finding> examine(byte[] start, InputStream in) throws IOException {
     Format format = Format.of(start);
     if (format == Format.SNAPSHOT) {
       return Optional.empty();
     }
     Finding found = open(format, start, in, 0);
     // This is also what a snapshot with a damaged beginning looks like.
-    return format == Format.GZIP && found.kind() == Kind.BROKEN
+    return format == Format.GZIP && found.kind() == Kind.BROKEN && !Format.isRepacked(start)
         ? Optional.empty()
         : Optional.of(found);
   }
@@ -140,14 +143,14 @@ record Layers(String newFolder) {
   }
 
   /** Closing the result leaves the outer layer open. */
-  private static InputStream buffer(InputStream in) {
+  static InputStream buffer(InputStream in) {
     return new BufferedInputStream(in, Format.START_BYTES) {
       @Override
       public void close() {}
     };
   }
 
-  private static byte[] peek(InputStream in) throws IOException {
+  static byte[] peek(InputStream in) throws IOException {
     in.mark(Format.START_BYTES);
     byte[] start = in.readNBytes(Format.START_BYTES);
     in.reset();

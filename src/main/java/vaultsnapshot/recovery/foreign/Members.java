@@ -32,6 +32,9 @@ final class Members {
   private String bestName = "";
   private boolean hasSeveral;
 
+  /** Counts the files that can be a backup. */
+  private int candidates;
+
   /** The hashes of the first unpacked snapshot's files, by their names. */
   private final Map<String, String> hashes = new HashMap<>();
 
@@ -58,6 +61,7 @@ final class Members {
       return;
     }
     Finding found = examiner.examine(content);
+    candidates += found.kind().compareTo(Kind.OTHER) > 0 ? 1 : 0;
     int order = found.kind().compareTo(best.map(Finding::kind).orElse(Kind.OTHER));
     if (order > 0) {
       best = Optional.of(found);
@@ -113,8 +117,11 @@ final class Members {
               Format.FOUR_FILES)
           : Finding.withoutCommand("nothing that looks like a snapshot", Kind.OTHER, "");
     }
-    Finding found = best.get().named(hasSeveral ? bestName + ", among others" : bestName);
-    return hasSeveral || !PLAIN_NAME.matcher(bestName).matches()
+    // Only a verified snapshot is known to be what the user wants. An xz file can be a log.
+    boolean hasOthers = candidates > 1 || hashes.containsKey("state.bin");
+    boolean isUnsure = hasSeveral || (hasOthers && best.get().kind() != Kind.SNAPSHOT);
+    Finding found = best.get().named(isUnsure ? bestName + ", among others" : bestName);
+    return isUnsure || !PLAIN_NAME.matcher(bestName).matches()
         ? found.byHand()
         : found.after(printOne + " " + Printable.shellWord(bestName));
   }

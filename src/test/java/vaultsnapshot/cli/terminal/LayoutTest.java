@@ -33,6 +33,12 @@ final class LayoutTest {
   }
 
   @Test
+  void pipelineIsNeverBroken() {
+    String pipeline = "  gunzip < backup.tar.gz | tar -xOf - raft.snap > repaired.snap";
+    assertThat(LineWrapper.wrap(pipeline, 30)).isEqualTo(pipeline);
+  }
+
+  @Test
   void wrappingChangesOnlyBlanks() {
     Random random = Seed.random();
     List<String> pieces =

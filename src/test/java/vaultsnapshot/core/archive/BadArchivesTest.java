@@ -50,7 +50,10 @@ final class BadArchivesTest {
         arguments("truncated gzip trailer", truncate(1), "in the gzip trailer"),
         arguments("wrong CRC-32", flip(8), "the CRC-32 of its content is"),
         arguments("wrong size in the trailer", flip(4), "the size modulo 2^32 of its content is"),
-        arguments("trailing byte", join(SNAPSHOT, new byte[1]), "more bytes follow"),
+        arguments(
+            "trailing byte",
+            join(SNAPSHOT, new byte[1]),
+            "'head -c %d' cuts off".formatted(SNAPSHOT.length)),
         arguments("two archives", join(SNAPSHOT, SNAPSHOT), "more bytes follow"));
   }
 

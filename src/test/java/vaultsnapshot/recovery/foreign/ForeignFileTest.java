@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.Seed;
@@ -135,7 +136,7 @@ final class ForeignFileTest {
       delimiterString = " # ",
       quoteCharacter = '~',
       textBlock =
-          """
+"""
           openssl enc -aes-256-cbc -pbkdf2 -k p < raft.snap # 'openssl enc' has encrypted
           openssl enc -aes-256-cbc -pbkdf2 -k p -a < raft.snap # base64 text. Inside is data that 'openssl enc'
           openssl enc -aes-256-cbc -pbkdf2 -k p -nosalt < raft.snap # an unknown format
@@ -159,18 +160,61 @@ final class ForeignFileTest {
           iconv -f CP437 -t UTF-8 < raft.snap # saved as text
           perl -pe 's/[^\\0-\\x7f]/?/g' < raft.snap # saved as text
           echo hi > README; tar -czf - README # nothing that looks like a snapshot
-          cp raft.snap b/other.snap; tar -czf - b # among others). Unpack the archive
+          echo x | xz > log.xz; openssl enc -aes-256-cbc -pbkdf2 -k p < raft.snap > b.enc; tar -czf - log.xz b.enc # among others). Unpack the archive
+echo x | xz > log.xz; tar -czf - a/state.bin log.xz # among others). Unpack the archive
+cp raft.snap b/other.snap; tar -czf - b # among others). Unpack the archive
           mv raft.snap 'b/[1]'; rm b/raft.snap; zip -qr - b # Unpack the archive
           zip -q - raft.snap | gzip # Unpack the archive
           head -c 5000 raft.snap > b/raft.snap; tar -czf - b # Snapshot is damaged
           head -c 5000 raft.snap | base64 # Snapshot is damaged
-          base64 < raft.snap; echo pod deleted # damaged
+          base64 < raft.snap; echo pod deleted # bytes are a complete snapshot
           tar -cf all b; head -c 5000 all # unpacking it fails
-          """)
+""")
   void noCommandIsPrintedThatMightFail(String recipe, String description) throws Exception {
     make("(%s) > \"$F\"".formatted(recipe));
 
     assertThat(refusal(NAME)).get().asString().contains(description).doesNotContain("\n");
+  }
+
+  /** The exit codes are those of the first releases, which looked only at the outer layer. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " # ",
+      quoteCharacter = '~',
+      textBlock =
+"""
+gunzip < raft.snap # 3
+gzip < raft.snap # 3
+xz < raft.snap # 3
+base64 < raft.snap # 3
+head -c 5000 raft.snap | base64 # 3
+echo hi > README; tar -czf - README # 3
+echo hi > README; zip -q - README # 3
+tar -czf all b; head -c 5000 all # 3
+echo version https://git-lfs.github.com/spec/v1 # 3
+zip -q -P p - raft.snap # 1
+base64 < raft.snap | sed 's/^/ /' # 1
+xz < raft.snap | gzip # 1
+tar -czf - -C a meta.json SHA256SUMS SHA256SUMS.sealed state.bin # 1
+echo Welcome; cat raft.snap # 1
+printf '\\004"M\\030' # 1
+printf '7z\\274\\257' # 1
+""")
+  void outerLayerDecidesTheExitCode(String recipe, int exitCode) throws Exception {
+    make("(%s) > \"$F\"".formatted(recipe));
+    try (InputStream file = Files.newInputStream(folder.resolve(NAME))) {
+      ExplainedException refusal = ForeignFile.refusal(file, NAME, "", folder).orElseThrow();
+      assertThat(refusal instanceof DamagedArchiveException ? 1 : 3).isEqualTo(exitCode);
+    }
+  }
+
+  @Test
+  void downloadHasTheTypedOptions() throws Exception {
+    make("xz < raft.snap > \"$F\"");
+    try (InputStream file = Files.newInputStream(folder.resolve(NAME))) {
+      assertThat(ForeignFile.refusal(file, "s3://old/a", " --profile prod", folder).orElseThrow())
+          .hasMessageContaining("\n  aws s3 cp s3://old/a packed.snap --profile prod\n");
+    }
   }
 
   @Test
@@ -244,12 +288,12 @@ final class ForeignFileTest {
   }
 
   private Optional<String> refusal(InputStream file) throws IOException {
-    return ForeignFile.refusal(file, "file", folder).map(Throwable::getMessage);
+    return ForeignFile.refusal(file, "file", "", folder).map(Throwable::getMessage);
   }
 
   private Optional<String> refusal(String name) throws IOException {
     try (InputStream file = Files.newInputStream(folder.resolve(name))) {
-      return ForeignFile.refusal(file, name, folder).map(Throwable::getMessage);
+      return ForeignFile.refusal(file, name, "", folder).map(Throwable::getMessage);
     }
   }
 
