@@ -95,7 +95,7 @@ final class PauseTexts {
         .findFirst()
         .map(first ->
             Printable.line(
-                "The command couldn't read %s back, such as %s. Your token may lack the capability 'read'. Check that the server has what was recovered."
+                "The command couldn't read %s back, such as %s. Your token lacks the capability 'read', or the server didn't answer. Check that the server has what was recovered."
                     .formatted(Amounts.count(paths.size(), "item"), first)));
   }
 

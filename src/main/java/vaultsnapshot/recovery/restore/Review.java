@@ -72,7 +72,7 @@ public record Review(
       Optional<Declarations> declared,
       Optional<OpenSnapshot> snapshot,
       SkippedChecks checks)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     if (!(replacement instanceof PlainRestore plain)) {
       return Optional.of(replacement);
     }

@@ -6,15 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.snapshot.UnknownContent;
 
 /** Runs the checks that a restore can do without, and remembers why some have failed. */
 public final class SkippedChecks {
   private final List<String> reasons = new ArrayList<>();
 
-  /** Returns nothing if the check fails. Only Ctrl-C ends the command. */
-  public <T> Optional<T> attempt(Task<T> check) throws InterruptedException {
+  /** Returns nothing if the check fails. Only Ctrl-C and a refused rewrite end the command. */
+  public <T> Optional<T> attempt(Task<T> check)
+      throws UnknownContent.Refusal, InterruptedException {
     try {
       return Optional.of(check.run());
+    } catch (UnknownContent.Refusal refusal) {
+      // The check has found that the snapshot needs a rewrite. Without it, no node becomes active.
+      throw refusal;
     } catch (IOException failure) {
       add(Failures.message(failure));
     } catch (RuntimeException | OutOfMemoryError failure) {

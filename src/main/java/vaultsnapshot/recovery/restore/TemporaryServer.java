@@ -168,7 +168,7 @@ public final class TemporaryServer implements AutoCloseable {
           RewrittenRestore.prepare(
               snapshot, version, own, SnapshotRewriter.Purpose.ISOLATED, _ -> Set.of(""));
       TargetCluster target = TargetCluster.read(cluster);
-      // A new server with these settings can only pass or fail. It has nothing to warn of.
+      // The warnings are about risks for a cluster's data, and this server has none to lose.
       TargetCheck.runAll(cluster, target, rewritten.incoming());
       requireSpace(rewritten.sizeBytes());
       try {

@@ -17,6 +17,13 @@ public final class UnknownContent {
 
   private UnknownContent() {}
 
+  /** Ends the command, even if the rewrite was part of an optional check. */
+  public static final class Refusal extends ExplainedException {
+    private Refusal(String message) {
+      super(message);
+    }
+  }
+
   /** Reads the archive again, unless it is unpacked. */
   public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
     try (InputStream archive = snapshot.archive().open()) {
@@ -36,8 +43,8 @@ public final class UnknownContent {
    */
   public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
     if (!unknown.isEmpty()) {
-      throw new ExplainedException(
-          "%s has content that this release of vault-snapshot doesn't know: %s. So the command rewrites no snapshot. Use a newer release, or restore a snapshot as it is (docs/versions.md)."
+      throw new Refusal(
+          "%s has content that this release of vault-snapshot doesn't know: %s. So the command rewrites no snapshot, and has changed nothing. Use a newer release, or 'vault operator raft snapshot restore' (docs/versions.md)."
               .formatted(subject, String.join(", ", unknown)));
     }
   }

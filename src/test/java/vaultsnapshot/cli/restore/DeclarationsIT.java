@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.archive.ExtraMember;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.everything.IdlePlugin;
@@ -111,6 +112,26 @@ final class DeclarationsIT {
         BaoApi admin = rebuilt.leader().api().withToken(lost.keys().rootToken());
         assertThat(new KvStore(admin, "app").read("db")).hasValue(OLD);
       }
+    }
+  }
+
+  @Test
+  void contradictingSnapshotWithUnknownContentIsNotSent() throws IOException {
+    declare(device("main", "old.log"));
+    try (LocalCluster cluster = start()) {
+      Operator operator = new Operator(cluster, folder);
+      Path snapshot = Path.of(operator.snapshot("old.snap"));
+      Files.write(snapshot, ExtraMember.addTo(Files.readAllBytes(snapshot)));
+      declare();
+      restart(cluster);
+      declare(device("main", "new.log"));
+      restart(cluster);
+
+      TestCommandLine cli = new TestCommandLine(operator.variables());
+      int exitCode =
+          cli.run(operator.keys(), "restore", snapshot.toString(), "--decrypt", "--dry-run");
+      assertThat(exitCode).isEqualTo(ExitCode.FAILED);
+      assertThat(cli.err()).contains("doesn't know: member extra.bin");
     }
   }
 

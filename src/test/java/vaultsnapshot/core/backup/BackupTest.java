@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.archive.ExtraMember;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.config.BackupRequest;
@@ -78,6 +79,15 @@ final class BackupTest {
     assertThat(receipt.object().key()).isEqualTo(SNAPSHOT);
     assertThat(receipt.object().sizeBytes()).isEqualTo(served.length);
     assertThat(receipt.content().entries()).isEqualTo(large ? 4 : 1);
+  }
+
+  @Test
+  void snapshotWithUnknownContentIsStored() throws Exception {
+    byte[] served = ExtraMember.addTo(SMALL);
+    vault.serveSnapshot(served);
+    backup.run(EVENT);
+    assertThat(bucket.content(SNAPSHOT)).isEqualTo(served);
+    assertThat(bucket.content(RECEIPT)).asString().contains("unknownContent", "member extra.bin");
   }
 
   @Test

@@ -69,6 +69,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final VaultClient client;
   private volatile Instant now = Instant.parse("2026-12-01T00:00:00Z");
   private volatile byte[] snapshot = OpenableSnapshots.read("snapshot.snap");
+  private volatile String version = "2.7.2";
   private volatile int leader;
   private volatile boolean showsMetrics = true;
   private volatile boolean auditFails;
@@ -113,10 +114,14 @@ public final class SimulatedCluster implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + nodes.get(node).getAddress().getPort());
   }
 
+  public void upgradeTo(String newVersion) {
+    version = newVersion;
+  }
+
   public VaultSession session() {
     return new VaultSession(
         client,
-        new ActiveNode(address(0), "id", "2.7.2", 0, "shamir", 1, 1),
+        new ActiveNode(address(0), "id", version, 0, "shamir", 1, 1),
         VaultToken.given(new Secret("token")));
   }
 

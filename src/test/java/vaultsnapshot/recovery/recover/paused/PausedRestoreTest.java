@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.cluster.PauseState.Clients;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
@@ -54,6 +55,13 @@ final class PausedRestoreTest {
     downloadTime = Duration.ofMinutes(1);
     assertThat(plan().schedule().expectedLength())
         .isBetween(Duration.ofSeconds(90), Duration.ofMinutes(4));
+  }
+
+  @Test
+  void newerServerOnlyGivesAWarning() throws Exception {
+    cluster.upgradeTo("9.1.0");
+    assertThat(plan().warnings()).singleElement().isInstanceOf(TargetWarning.UntestedServer.class);
+    assertEnded(run(false), Effect.APPLIED);
   }
 
   @Test
