@@ -100,9 +100,13 @@ public record ExpectedItem(
 
   /**
    * Settings always answer, so they prove nothing. A revoked certificate is read from another
-   * record. And reading the path of an unknown record could issue credentials.
+   * record. Reading the path of an unknown record could issue credentials. And an outage of another
+   * system says nothing about a record.
    */
   private static boolean hasApi(RecordType row) {
-    return row.form().isEntry() && row.form() != RecordType.Form.UNKNOWN && !row.isOnlyByName();
+    return row.form().isEntry()
+        && row.form() != RecordType.Form.UNKNOWN
+        && !row.isOnlyByName()
+        && row.isReadLocally();
   }
 }

@@ -72,7 +72,9 @@ final class EngineRows {
                 json("impersonated-account/.+", "$0"))),
         entry(
             "gcpkms",
-            List.of(json("config", "$0").withCredentials("credentials"), json("keys/.+", "$0"))),
+            List.of(
+                json("config", "$0").withCredentials("credentials"),
+                json("keys/.+", "$0").readCallsOut())),
         entry(
             "consul",
             List.of(agentAccess(), json("policy/(.+)", "roles/$1").shows("policies consul_roles"))),
@@ -246,7 +248,10 @@ final class EngineRows {
             .withAccount("ADConf.bindpass", "ADConf.binddn ADConf.url")
             .withAccount("ADConf.ClientTLSKey", "ADConf.ClientTLSCert")
             .rotates("ADConf.last_bind_password ADConf.last_bind_password_rotation"),
-        json("roles/(.+)", "$0").rotates("last_vault_rotation password_last_set").owns("creds/$1"),
+        json("roles/(.+)", "$0")
+            .rotates("last_vault_rotation password_last_set")
+            .owns("creds/$1")
+            .readCallsOut(),
         noise("creds/.+", "rotated passwords"),
         json("library/.+", "$0"));
   }

@@ -23,6 +23,7 @@ public final class RecordType {
   private Optional<String> owned = Optional.empty();
   private boolean holdsKey;
   private boolean onlyByName;
+  private boolean readCallsOut;
 
   /** How to read a record, and what it is to its item. */
   public enum Form {
@@ -219,6 +220,12 @@ public final class RecordType {
     return this;
   }
 
+  /** Says that the server calls another system to answer a read of the item. */
+  RecordType readCallsOut() {
+    readCallsOut = true;
+    return this;
+  }
+
   public Form form() {
     return form;
   }
@@ -247,6 +254,10 @@ public final class RecordType {
 
   public boolean isOnlyByName() {
     return onlyByName;
+  }
+
+  public boolean isReadLocally() {
+    return !readCallsOut;
   }
 
   Recreation recreation() {
