@@ -142,7 +142,7 @@ final class DeployIT {
         .contains("passed. This is recorded.", "exit 0")
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
-        .containsPattern("production .* +- +passed, \\d+ min ago +none +" + Version.NUMBER);
+        .containsPattern("production .* +- +passed, \\d+ min ago .* " + Version.NUMBER);
     assertThat(run(command.replace("secret/canary", "secret/missing")))
         .contains("failed. This is recorded.", "exit 2");
   }

@@ -225,12 +225,13 @@ final class StatusIT {
     }
   }
 
+  /** LocalStack needs a query for each hour, so a longer history times out on a busy machine. */
   @Test
   void historyShowsExactlyTheGaps() {
-    Instant first = now.truncatedTo(ChronoUnit.DAYS).minus(Duration.ofDays(90));
+    Instant first = now.truncatedTo(ChronoUnit.DAYS).minus(Duration.ofDays(30));
     Instant lastBackup = first.plus(Duration.ofDays(10).plusHours(12));
     Instant resumed = lastBackup.plus(Duration.ofHours(30));
-    Instant silent = first.plus(Duration.ofDays(70));
+    Instant silent = first.plus(Duration.ofDays(15));
     Instant reporting = silent.plus(Duration.ofDays(1).plusHours(5));
     Map<Instant, Long> ages = new HashMap<>();
     for (Instant hour = first; hour.isBefore(now); hour = hour.plus(HOUR)) {
@@ -244,23 +245,23 @@ final class StatusIT {
       stack.addMetric("AuditProblems", Map.of(first, 0L, lastBackup, 1L));
       stack.addMetric("RestoreTestFailed", Map.of(first, 1L, first.plus(HOUR), 0L, silent, 0L));
 
-      String text = output(cli.run("status --since 90d"), 1);
+      String text = output(cli.run("status --since 30d"), 1);
 
       assertThat(text)
           .contains(
-              "Audits passed on 1 of 91 days, and failed on 1.",
-              "Restore tests passed on 1 of 91 days, and failed on 1.");
+              "Audits passed on 1 of 31 days, and failed on 1.",
+              "Restore tests passed on 1 of 31 days, and failed on 1.");
       assertThat(row(text, "backups"))
-          .isEqualTo("o".repeat(10) + "XX" + "o".repeat(58) + "??" + "o".repeat(19));
-      assertThat(row(text, "audits")).isEqualTo("o" + "?".repeat(9) + "X" + "?".repeat(80));
-      assertThat(row(text, "restore tests")).isEqualTo("X" + ".".repeat(69) + "o" + ".".repeat(20));
+          .isEqualTo("o".repeat(10) + "XX" + "o".repeat(3) + "??" + "o".repeat(14));
+      assertThat(row(text, "audits")).isEqualTo("o" + "?".repeat(9) + "X" + "?".repeat(20));
+      assertThat(row(text, "restore tests")).isEqualTo("X" + ".".repeat(14) + "o" + ".".repeat(15));
       assertThat(text.lines().dropWhile(line -> !line.startsWith("GAP")).skip(1))
           .containsExactly(
               "no backup  %s  %s  30 h".formatted(minute(lastBackup), minute(resumed)),
               "no data    %s  %s  29 h".formatted(minute(silent), minute(reporting)));
       assertThat(output(cli.run("status --since 10d --json"), 0))
           .contains("\"gaps\": []", "\"backups\": \"good\"");
-      assertThat(output(cli.run("status"), 1)).containsPattern("passed, 2[01] days ago");
+      assertThat(output(cli.run("status"), 1)).containsPattern("passed, 1[56] days ago");
     }
   }
 

@@ -167,7 +167,7 @@ final class FaultsIT {
   void redirectToAnotherHostIsNotFollowed() {
     MockResponse redirect = FakeVault.redirect(307, stranger.address() + "/v1/x");
     vault.fault(ALWAYS, FaultsIT::isSnapshot, _ -> redirect);
-    assertFails("redirects");
+    assertFails("doesn't come from Vault");
   }
 
   @Test
@@ -181,6 +181,8 @@ final class FaultsIT {
 
   @Test
   void runEndsBeforeItsTimeoutIfVaultIsSilent() {
+    // A function that another test has killed leaves its token.
+    cluster.revokeTokens();
     vault.fault(
         1,
         FaultsIT::isSnapshot,

@@ -23,7 +23,6 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
@@ -70,8 +69,7 @@ final class SecretsIT {
   private final FakeVault vault =
       FakeVault.startLeader().serveSnapshot(SyntheticSnapshot.small(135));
 
-  @BeforeEach
-  void watchProcesses() {
+  private void watchProcesses() {
     Thread.ofPlatform()
         .daemon()
         .start(() -> {
@@ -88,6 +86,7 @@ final class SecretsIT {
 
   @Test
   void functionLeavesNoSecretAnywhere() throws IOException {
+    watchProcesses();
     HeldCertificate client = SharedCertificates.CA.clientCertificate("backup");
     generated.addAll(
         client.privateKeyPkcs8Pem().lines().filter(line -> !line.startsWith("-")).toList());
@@ -134,6 +133,7 @@ final class SecretsIT {
 
   @Test
   void commandLineLeavesNoSecretAnywhere() throws IOException {
+    watchProcesses();
     try (LocalCluster openBao = LocalCluster.start(1)) {
       generated.add(openBao.keys().rootToken());
       generated.addAll(openBao.keys().unsealKeys());

@@ -256,15 +256,11 @@ final class RecoverDamageIT {
   @Test
   void oldLoginsAndCredentialsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
-      // For some seconds after a restore, Vault's standbys redirect instead of forwarding.
+      // For some seconds after a restore, standbys redirect a login instead of forwarding it.
       Waiting.until(
           "a node that answers itself",
           Duration.ofSeconds(60),
-          () ->
-              !node.api()
-                  .withToken(cluster.keys().rootToken())
-                  .statusOf("sys/auth")
-                  .equals(Optional.of(307)));
+          () -> logsIn(node.api(), "mailer", 0));
       for (String namespace : namespaces) {
         node.api().post(namespace + "auth/approle/login", login("mailer", 0));
         node.api().post(namespace + "auth/approle/login", login("web", 1));

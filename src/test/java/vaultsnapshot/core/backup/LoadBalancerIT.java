@@ -15,8 +15,11 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
@@ -37,6 +40,7 @@ import vaultsnapshot.support.servers.Relay;
  * Backups and restores through load balancers that also use standbys. The nodes' own addresses
  * can't be reached.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LoadBalancerIT {
   @TempDir private static Path folder;
   @AutoClose private static final RefusingPort UNREACHABLE = new RefusingPort();
@@ -75,7 +79,9 @@ final class LoadBalancerIT {
     }
   }
 
+  /** For some seconds after a restore, standbys redirect requests instead of forwarding them. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void restoreWorksAfterTheIdleTime() throws Exception {
     Path file = cluster.admin().snapshot(folder.resolve("cluster.snap"));
     byte[] snapshot = Files.readAllBytes(file);
