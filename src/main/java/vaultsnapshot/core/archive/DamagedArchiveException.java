@@ -1,5 +1,6 @@
 package vaultsnapshot.core.archive;
 
+import java.util.OptionalLong;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** The snapshot archive is incomplete or damaged. The message never quotes its content. */
@@ -10,6 +11,7 @@ public final class DamagedArchiveException extends ExplainedException {
 
   private final String problem;
   private final boolean brokeOff;
+  private long completeBytes;
 
   /** Creates a failure that a new download can fix. */
   public DamagedArchiveException(String problem) {
@@ -45,6 +47,21 @@ public final class DamagedArchiveException extends ExplainedException {
   /** Returns the failure of an archive that its writer didn't complete. */
   static DamagedArchiveException brokenOff(String problem) {
     return new DamagedArchiveException(problem, "", true);
+  }
+
+  /** Returns the failure of a verified archive that has more bytes after its end. */
+  static DamagedArchiveException tooLong(long end) {
+    DamagedArchiveException failure =
+        new DamagedArchiveException(
+            "more bytes follow its end, such as a program's message. Its first %1$d bytes are a complete snapshot, and 'head -c %1$d' cuts off the rest"
+                .formatted(end));
+    failure.completeBytes = end;
+    return failure;
+  }
+
+  /** Returns the size of the snapshot, if its only fault is that more bytes follow. */
+  public OptionalLong completeBytes() {
+    return completeBytes > 0 ? OptionalLong.of(completeBytes) : OptionalLong.empty();
   }
 
   /** Returns this failure with advice for an archive that a cluster was just sending. */

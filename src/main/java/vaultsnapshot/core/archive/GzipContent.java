@@ -89,9 +89,7 @@ final class GzipContent implements AutoCloseable {
     checkTrailerField("size modulo 2^32", sizeBytes & 0xffff_ffffL);
     long end = compressed.usedBytes();
     if (compressed.read() >= 0) {
-      throw new DamagedArchiveException(
-          "more bytes follow its end, such as a program's message. Its first %1$d bytes are a complete snapshot, and 'head -c %1$d' cuts off the rest"
-              .formatted(end));
+      throw DamagedArchiveException.tooLong(end);
     }
   }
 

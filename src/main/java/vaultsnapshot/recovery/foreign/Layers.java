@@ -9,6 +9,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -100,7 +101,10 @@ record Layers(String newFolder) {
       ArchiveVerifier.verify(snapshot);
       return Finding.SNAPSHOT;
     } catch (DamagedArchiveException damaged) {
-      return Finding.withoutCommand("a snapshot", Kind.UNUSABLE, Failures.sentence(damaged));
+      OptionalLong end = damaged.completeBytes();
+      return end.isPresent()
+          ? Finding.SNAPSHOT.named("with other bytes after it").after("head -c " + end.getAsLong())
+          : Finding.withoutCommand("a snapshot", Kind.UNUSABLE, Failures.sentence(damaged));
     }
   }
 

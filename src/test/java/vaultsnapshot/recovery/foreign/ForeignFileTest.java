@@ -68,6 +68,8 @@ final class ForeignFileTest {
           (printf '\\377\\376'; base64 < raft.snap | perl -pe 's/\\n/\\r\\n/' | iconv -t UTF-16LE) > "$F" # base64 text
           (echo 'Defaulted container "vault"'; cat raft.snap) > "$F" # text in front
           (printf 'HTTP/1.1 200 OK\\r\\n\\r\\n'; cat raft.snap) > "$F" # text in front
+          (echo Welcome; cat raft.snap; echo Bye) > "$F" # with other bytes after it
+          echo 'pod "x" deleted' >> raft.snap; tar -czf "$F" raft.snap # with other bytes after it
           xz < raft.snap > "$F" # an xz file
           zstd < raft.snap > "$F" # a zstd file
           bzip2 < raft.snap > "$F" # a bzip2 file
@@ -161,13 +163,12 @@ final class ForeignFileTest {
           perl -pe 's/[^\\0-\\x7f]/?/g' < raft.snap # saved as text
           echo hi > README; tar -czf - README # nothing that looks like a snapshot
           echo x | xz > log.xz; openssl enc -aes-256-cbc -pbkdf2 -k p < raft.snap > b.enc; tar -czf - log.xz b.enc # among others). Unpack the archive
-echo x | xz > log.xz; tar -czf - a/state.bin log.xz # among others). Unpack the archive
-cp raft.snap b/other.snap; tar -czf - b # among others). Unpack the archive
+          echo x | xz > log.xz; tar -czf - a/state.bin log.xz # among others). Unpack the archive
+          cp raft.snap b/other.snap; tar -czf - b # among others). Unpack the archive
           mv raft.snap 'b/[1]'; rm b/raft.snap; zip -qr - b # Unpack the archive
           zip -q - raft.snap | gzip # Unpack the archive
           head -c 5000 raft.snap > b/raft.snap; tar -czf - b # Snapshot is damaged
           head -c 5000 raft.snap | base64 # Snapshot is damaged
-          base64 < raft.snap; echo pod deleted # bytes are a complete snapshot
           tar -cf all b; head -c 5000 all # unpacking it fails
 """)
   void noCommandIsPrintedThatMightFail(String recipe, String description) throws Exception {
