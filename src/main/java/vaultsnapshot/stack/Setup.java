@@ -70,6 +70,11 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       LoginSecret.cas(vault);
     } else {
       Optional<ClusterSecret> stored = new LoginSecret(account, secret.get()).read();
+      if (stored.filter(found -> !(found.login() instanceof Login.AppRole)).isPresent()) {
+        throw new InvalidInputException(
+            "The AWS secret " + secret.get(),
+            "has a login of another method than AppRole, which setup doesn't manage. Nothing was changed. To test that login, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
+      }
       if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),

@@ -276,6 +276,7 @@ final class SetupIT {
     "method, another kind of login method",
     "secret, has no valid login",
     "secret ID, in docs/login.md. This keeps the secret",
+    "IAM login, another method than AppRole",
     "deleted, marked for deletion"
   })
   void otherContentIsNeverReplaced(String what, String message) throws IOException {
@@ -284,6 +285,8 @@ final class SetupIT {
       case "role" -> createRole(Json.of("token_policies", "snapshot", "secret_id_num_uses", 1));
       case "method" -> admin.post("sys/auth/approle", Json.of("type", "userpass"));
       case "secret" -> secrets.createSecret(request -> request.name(stack).secretString("canary"));
+      case "IAM login" ->
+          secrets.createSecret(request -> request.name(stack).secretString("{\"role\": \"a\"}"));
       case "secret ID" -> {
         assertThat(setUp(YES)).isZero();
         admin.post(ROLE + "/secret-id/destroy", storedSecret(stack));
