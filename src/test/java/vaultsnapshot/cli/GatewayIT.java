@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import mockwebserver3.MockResponse;
+import okio.Buffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.backup.BackupFixture;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.ClusterSecret;
@@ -38,10 +41,13 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.NginxGateway;
 import vaultsnapshot.support.servers.Product;
@@ -122,6 +128,52 @@ final class GatewayIT {
         assertThat(session.downloadTo(OutputStream.nullOutputStream(), _ -> {})).isNotNull();
       }
     }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void restoreThroughAlternatingNodesIsRefused() {
+    String snapshot = snapshot();
+    variables.put("VAULT_ADDR", GATEWAY.address("/any").toString());
+    Result result = new CommandRunner(variables).run("restore", snapshot, "--dry-run");
+    assertThat(result.err()).contains("passes requests to standbys too");
+    assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+  }
+
+  /** The proxy stands for a standby that lags behind. */
+  @ParameterizedTest
+  @ValueSource(strings = {"diff %s", "restore %s --confirm 127.0.0.1"})
+  @Tag("openbao-only")
+  void oldDataIsNotTakenForThePresent(String command) throws IOException {
+    String snapshot = snapshot();
+    Buffer old = new Buffer().write(Files.readAllBytes(Path.of(snapshot)));
+    admin.post("secret/fresh", Json.of("a", "b"));
+    LocalCa ca = cluster.ca();
+    try (FaultProxy proxy =
+        new FaultProxy(
+            cluster.leader().address(), ca.sslContext(), ca.sslContext(ca.serverCertificate()))) {
+      proxy.fault(
+          Integer.MAX_VALUE,
+          request -> request.getTarget().equals(FakeVault.SNAPSHOT),
+          _ ->
+              new MockResponse.Builder()
+                  .setHeader("Content-Type", "application/gzip")
+                  .body(old.clone())
+                  .build());
+      variables.put("VAULT_ADDR", proxy.address().toString());
+      Result result =
+          new CommandRunner(variables).answer(keys(), command.formatted(snapshot).split(" "));
+      assertThat(result.err()).contains("is stale");
+      assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void addressThatEndsWithV1IsNamed() {
+    variables.put("VAULT_ADDR", GATEWAY.address("/vault/v1").toString());
+    assertThat(new CommandRunner(variables).run("diff", snapshot()).err())
+        .contains("Vault got the request at a wrong path");
   }
 
   @Test

@@ -25,6 +25,8 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.BackupPlace;
 import vaultsnapshot.recovery.restore.ClusterComparison;
@@ -170,7 +172,9 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
   private static void download(CommandContext context, VaultSession cluster, OutputStream out)
       throws IOException, InterruptedException {
     try (ProgressLine progress = new ProgressLine(context)) {
-      cluster.until(Deadlines.transfer()).downloadTo(out, shownIn(progress));
+      VaultSession session = cluster.until(Deadlines.transfer());
+      ActiveNode node = withNewestIndex(session);
+      node.requireFresh(session.downloadTo(out, shownIn(progress)).meta().index());
     }
   }
 
@@ -179,7 +183,20 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
       CommandContext context, VaultSession cluster, StagedFile file)
       throws IOException, InterruptedException {
     try (ProgressLine progress = new ProgressLine(context)) {
-      return cluster.until(Deadlines.transfer()).unpackTo(file, shownIn(progress));
+      VaultSession session = cluster.until(Deadlines.transfer());
+      ActiveNode node = withNewestIndex(session);
+      UnpackedArchive archive = session.unpackTo(file, shownIn(progress));
+      node.requireFresh(archive.raftIndex());
+      return archive;
+    }
+  }
+
+  private static ActiveNode withNewestIndex(VaultSession cluster) throws InterruptedException {
+    try {
+      return cluster.vault().refreshRaftIndex(cluster.node());
+    } catch (VaultException noLongerActive) {
+      // A standby of Vault redirects the download, and the index of the login still applies.
+      return cluster.node();
     }
   }
 

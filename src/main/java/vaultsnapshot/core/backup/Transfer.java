@@ -23,8 +23,6 @@ import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.http.VaultErrorHints;
-import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * Transfers one snapshot: logs in to the active node, downloads and verifies the snapshot, and
@@ -80,7 +78,7 @@ final class Transfer {
                 return verified;
               },
               download.body()::abort);
-      requireFresh(snapshot, download.node());
+      download.node().requireFresh(snapshot.meta().index());
       return commit(upload, snapshot);
     }
   }
@@ -108,7 +106,7 @@ final class Transfer {
     // Verifying during the download would slow it down and keep Vault busy for longer.
     VerifiedSnapshot snapshot =
         runStage("verify", () -> ArchiveVerifier.verify(file.open()), () -> {});
-    requireFresh(snapshot, download.node());
+    download.node().requireFresh(snapshot.meta().index());
     return new StagedSnapshot(file, snapshot, download);
   }
 
@@ -146,18 +144,6 @@ final class Transfer {
     Instant takenAt = run.now();
     SnapshotDownload body = run.time("snapshot-request", open::download);
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
-  }
-
-  /** Checks that the snapshot contains all that the active node had applied before the download. */
-  private static void requireFresh(VerifiedSnapshot snapshot, ActiveNode node)
-      throws VaultException {
-    long index = snapshot.meta().index();
-    if (index < node.raftAppliedIndex()) {
-      // OpenBao standbys answer 200 with old data, even after they were removed from the cluster.
-      throw VaultException.temporary(
-          "The snapshot from %s is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have answered. %s"
-              .formatted(node.address(), index, node.raftAppliedIndex(), VaultErrorHints.BALANCER));
-    }
   }
 
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {

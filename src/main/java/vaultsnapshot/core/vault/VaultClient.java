@@ -35,6 +35,9 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * from other threads, and {@link #data} returns calls for several threads.
  */
 public final class VaultClient implements AutoCloseable {
+  /** A load balancer that chooses among three nodes at random is noticed in 99.9 %. */
+  private static final int PROBES_OF_BALANCER = 7;
+
   private final RequestSender sender;
   private final Function<Login.Aws, JsonObject> awsSigner;
 
@@ -118,6 +121,21 @@ public final class VaultClient implements AutoCloseable {
               + "the node no longer leads the cluster. Try again in a minute");
     }
     return node.withIndexAtLeast(leadership.appliedIndex());
+  }
+
+  /**
+   * Returns whether requests on one connection reach standbys too. A load balancer that chooses a
+   * node only for each connection doesn't count, because the client keeps the one to the leader.
+   */
+  public boolean alternatesWithStandbys(ActiveNode node)
+      throws VaultException, InterruptedException {
+    refreshRaftIndex(node);
+    for (int i = 0; i < PROBES_OF_BALANCER; i++) {
+      if (!new NodeStatusReader(sender).leadership(node.address()).isLeader()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether {@code node} may receive secrets. */

@@ -9,6 +9,7 @@ import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -33,6 +34,7 @@ public final class TargetCheck {
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
     requirePermission(cluster, incoming);
+    requireOnlyActiveNode(cluster, target);
     checkVersion(target, incoming).ifPresent(warnings::add);
     checkTested(target.version(), incoming.version()).ifPresent(warnings::add);
     MountTableCheck.run(cluster, target, incoming).ifPresent(warnings::add);
@@ -51,6 +53,18 @@ public final class TargetCheck {
       throw new ExplainedException(
           "Your token may not restore. The cluster was not changed. Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }"
               .formatted(path));
+    }
+  }
+
+  /** A standby of OpenBao accepts a snapshot, and seals itself. One of Vault redirects. */
+  private static void requireOnlyActiveNode(VaultSession cluster, TargetCluster target)
+      throws IOException, InterruptedException {
+    if (target.openBao()
+        && !target.standbys().isEmpty()
+        && cluster.vault().alternatesWithStandbys(cluster.node())) {
+      throw new ExplainedException(
+          "%s passes requests to standbys too, and a standby that gets a snapshot seals itself. The cluster was not changed. %s. Or set VAULT_ADDR to the active node's own address."
+              .formatted(cluster.node().address(), VaultErrorHints.BALANCER));
     }
   }
 

@@ -1,6 +1,8 @@
 package vaultsnapshot.core.vault.discovery;
 
 import java.net.URI;
+import vaultsnapshot.core.vault.http.VaultErrorHints;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * The cluster's active node, which {@code sys/leader} reports as the leader.
@@ -24,6 +26,16 @@ public record ActiveNode(
   public ActiveNode withIndexAtLeast(long index) {
     long highest = Math.max(raftAppliedIndex, index);
     return new ActiveNode(address, clusterId, version, highest, sealType, keyShares, keyThreshold);
+  }
+
+  /** Checks that a snapshot with this index contains all that the node had applied before. */
+  public void requireFresh(long index) throws VaultException {
+    if (index < raftAppliedIndex) {
+      // OpenBao standbys answer 200 with old data, even after they were removed from the cluster.
+      throw VaultException.temporary(
+          "The snapshot from %s is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have answered. %s"
+              .formatted(address, index, raftAppliedIndex, VaultErrorHints.BALANCER));
+    }
   }
 
   /** Returns this node with the address to which a redirect led. */

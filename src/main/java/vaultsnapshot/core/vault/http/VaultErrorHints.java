@@ -14,7 +14,7 @@ public final class VaultErrorHints {
 
   /** What to change if another server answers in Vault's place. */
   static final String GATEWAY =
-      "If a gateway before Vault demands a login, set or renew its headers in VAULT_HEADERS (function: headers in the AWS secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway passes this request on";
+      "If a gateway in front of Vault demands a login, set or renew its headers in VAULT_HEADERS (function: headers in the AWS secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway passes this request on";
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
@@ -43,7 +43,7 @@ public final class VaultErrorHints {
               "A proxy adds an X-Vault-Namespace header. Remove it there: snapshots exist only in the root namespace"),
           new Hint(
               "refused JSON input due to high complexity",
-              "OpenBao limits each request, by default to 1000 names and values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes"),
+              "OpenBao limits each request, by default to 1000 names and values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes. If that isn't enough, set VAULT_ADDR to the active node"),
           new Hint(
               " exceeds allowed ",
               "Vault limits each request. Increase the listener's setting for this limit, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
@@ -80,6 +80,10 @@ public final class VaultErrorHints {
     }
     if (status == 504 && operation.transfersSnapshot()) {
       return "A load balancer or proxy before Vault didn't wait long enough. Vault reads its whole database before it answers. Increase the time-out there, for example to 10 minutes, or use the nodes' own addresses";
+    }
+    // Each server answers this request without a token.
+    if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
+      return "Vault got the request at a wrong path. Check the path in VAULT_ADDR, which must not end with /v1, and that the gateway removes it";
     }
     return switch (status) {
       case 403 ->
