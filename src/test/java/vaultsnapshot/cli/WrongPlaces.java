@@ -47,7 +47,9 @@ public final class WrongPlaces {
       places.add(join(name, changed));
     }
     for (OptionSpec option : command.options()) {
-      if (!FOR_THE_PROCESS.contains(option.longestName())) {
+      // The parser refuses the value of each flag in the same way, so one flag stands for all.
+      boolean isOtherFlag = option.arity().max() == 0 && !option.longestName().equals("--json");
+      if (!isOtherFlag && !FOR_THE_PROCESS.contains(option.longestName())) {
         places.add(join(join(name, usual), List.of(option.longestName() + "=" + SECRET)));
       }
     }

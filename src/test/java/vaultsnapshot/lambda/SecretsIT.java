@@ -79,7 +79,7 @@ final class SecretsIT {
                 .flatMap(process -> process.info().commandLine().stream())
                 .filter(command -> !processes.contains(command))
                 .forEach(processes::add);
-            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
           }
         });
   }

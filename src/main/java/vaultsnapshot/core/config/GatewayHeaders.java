@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
 
-/** The HTTP headers that a gateway before Vault demands. Their values are secrets. */
+/** The HTTP headers that a gateway in front of Vault demands. Their values are secrets. */
 public record GatewayHeaders(Map<String, Secret> byName) {
   public static final GatewayHeaders NONE = new GatewayHeaders(Map.of());
 

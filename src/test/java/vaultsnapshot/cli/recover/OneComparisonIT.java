@@ -16,7 +16,6 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +28,6 @@ import vaultsnapshot.support.servers.Waiting;
 /**
  * {@code diff} and {@code recover} agree on what differs, on what is selected, and on the engine.
  */
-@Tag("both-products")
 final class OneComparisonIT {
   @AutoClose private static OperatedCluster vault;
 
@@ -58,7 +56,6 @@ final class OneComparisonIT {
   }
 
   @Test
-  @Tag("openbao-only")
   void softlyDeletedKeyDecryptsAgain() {
     vault.enable("soft", "transit");
     vault.write("soft/keys/k", "{}");

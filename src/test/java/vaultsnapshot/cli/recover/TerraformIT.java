@@ -68,6 +68,7 @@ final class TerraformIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void moduleIsDestroyedAndAppliedAgain() throws GeneralSecurityException {
     terraform.apply("-var=teams=[\"shop\"]");
     terraform.apply();

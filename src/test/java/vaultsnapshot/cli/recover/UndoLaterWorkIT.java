@@ -27,7 +27,6 @@ import vaultsnapshot.support.servers.Waiting;
 /**
  * Each test has an accident, something that happens after it, and what {@code undo} makes of both.
  */
-@Tag("both-products")
 final class UndoLaterWorkIT {
   private static final String POLICY = "{'policy':'path \"%s\" { capabilities = [\"read\"] }'}";
 
@@ -412,7 +411,6 @@ final class UndoLaterWorkIT {
   }
 
   @Test
-  @Tag("openbao-only")
   void lockedNamespaceIsNamedAndTheRestGoesOn() {
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/policies/acl/inside", POLICY, "old");
@@ -455,7 +453,6 @@ final class UndoLaterWorkIT {
   }
 
   @Test
-  @Tag("openbao-only")
   void deletedNamespaceIsNamedOnce() {
     vault.write("sys/namespaces/gone", "{}");
     vault.write("gone/sys/policies/acl/inside", POLICY, "old");

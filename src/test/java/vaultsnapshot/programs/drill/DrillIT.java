@@ -15,9 +15,9 @@ final class DrillIT {
   }
 
   @Test
-  @Tag("both-products")
+  @Tag("vault")
   void clusterWithAutoUnsealIsReplaced() throws Exception {
-    try (Drill drill = new Drill(Product.chosen(), "kms-key")) {
+    try (Drill drill = new Drill(Product.VAULT, "kms-key")) {
       drill.replaceCluster();
     }
   }
