@@ -83,7 +83,7 @@ public final class ItemReadBack {
   private Optional<String> findProblem(String path, VaultResponse answer) {
     if (answer.isNotFound()) {
       return Optional.of(
-          "The record of %s is stored, but the server doesn't find it. Has a client just deleted it? %s"
+          "The record of %s is stored, but the server doesn't find it. A client may have deleted it after the pause. %s"
               .formatted(path, OTHER_PLACE));
     }
     if (answer.status() == 400 || answer.status() == 500) {

@@ -74,7 +74,7 @@ final class EngineRows {
             "gcpkms",
             List.of(
                 json("config", "$0").withCredentials("credentials"),
-                json("keys/.+", "$0").readCallsOut())),
+                json("keys/.+", "$0").needsAnotherSystem())),
         entry(
             "consul",
             List.of(agentAccess(), json("policy/(.+)", "roles/$1").shows("policies consul_roles"))),
@@ -251,7 +251,7 @@ final class EngineRows {
         json("roles/(.+)", "$0")
             .rotates("last_vault_rotation password_last_set")
             .owns("creds/$1")
-            .readCallsOut(),
+            .needsAnotherSystem(),
         noise("creds/.+", "rotated passwords"),
         json("library/.+", "$0"));
   }

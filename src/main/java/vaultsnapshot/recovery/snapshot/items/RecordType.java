@@ -23,7 +23,7 @@ public final class RecordType {
   private Optional<String> owned = Optional.empty();
   private boolean holdsKey;
   private boolean onlyByName;
-  private boolean readCallsOut;
+  private boolean needsAnotherSystem;
 
   /** How to read a record, and what it is to its item. */
   public enum Form {
@@ -221,8 +221,8 @@ public final class RecordType {
   }
 
   /** Says that the server calls another system to answer a read of the item. */
-  RecordType readCallsOut() {
-    readCallsOut = true;
+  RecordType needsAnotherSystem() {
+    needsAnotherSystem = true;
     return this;
   }
 
@@ -257,7 +257,7 @@ public final class RecordType {
   }
 
   public boolean isReadLocally() {
-    return !readCallsOut;
+    return !needsAnotherSystem;
   }
 
   Recreation recreation() {
