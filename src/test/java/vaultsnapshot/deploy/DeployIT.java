@@ -38,7 +38,6 @@ import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 
 /** The deployed stack backs up on schedule, needs all of its permissions, and alerts. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DeployIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -60,12 +59,20 @@ final class DeployIT {
 
   private static final Map<String, GuardedAws> GUARDS = new HashMap<>();
 
-  private static List<String> readme;
   private static DeployedStack stack;
+  private static FirstRun firstRun;
+
+  /** The screens of the README's last steps, and of status. Only a new stack shows them. */
+  private record FirstRun(
+      String checkBeforeTheMail,
+      String checkAfterTheMail,
+      String backup,
+      String checkAfterTheBackup,
+      String status) {}
 
   @BeforeAll
   static void deploy() throws Exception {
-    readme = Page.read("README.md").section("Deploy").commands().lines().toList();
+    List<String> readme = Page.read("README.md").section("Deploy").commands().lines().toList();
     assertThat(readme).hasSize(8);
     stack = new DeployedStack(String.join("\n", readme.subList(0, 6)));
     for (String name : List.of("Snapshot", "Audit")) {
@@ -78,6 +85,14 @@ final class DeployIT {
       GUARDS.put(name, guard);
       stack.host().connect(stack.physicalId(name + "Function"), guard::connect);
     }
+    firstRun = finishTheReadme(readme.get(6), readme.getLast());
+  }
+
+  private static FirstRun finishTheReadme(String check, String backup) throws Exception {
+    String beforeTheMail = run(check);
+    stack.confirmMail();
+    return new FirstRun(
+        beforeTheMail, run(check), run(backup), run(check), run("./vault-snapshot status"));
   }
 
   @AfterAll
@@ -91,42 +106,65 @@ final class DeployIT {
     return stack.type(command + " && echo exit 0 || echo exit $?");
   }
 
-  /** The other tests leave problems in the bucket, and add a second cluster. */
   @Test
-  @Order(1)
-  void readmeEndsWithAHealthyCluster() throws Exception {
-    String check = readme.get(6);
-    assertThat(run(check))
+  void checkFailsUntilTheMailIsConfirmed() {
+    assertThat(firstRun.checkBeforeTheMail())
         .containsPattern("minutes.\\s+failed +alarm mail +you@example.com gets no alarms yet")
         .contains("exit 1");
-    stack.confirmMail();
-    assertThat(run(check))
+  }
+
+  @Test
+  void checkSaysThatTheFirstAuditIsMissing() {
+    assertThat(firstRun.checkAfterTheMail())
         .contains("has confirmed its subscription", "note: No audit has finished yet", "exit 0")
         .doesNotContain("All is well.");
+  }
 
-    assertThat(run(readme.getLast())).contains("-by-hand.snap", "The audit passed.", "exit 0");
+  @Test
+  void readmeEndsWithAHealthyCluster() {
+    assertThat(firstRun.backup()).contains("-by-hand.snap", "The audit passed.", "exit 0");
+    assertThat(firstRun.checkAfterTheBackup()).contains("All is well.", "exit 0");
+    assertThat(firstRun.checkAfterTheBackup().lines()).hasSizeLessThan(16);
+    assertThat(firstRun.status())
+        .containsPattern(
+            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +never +none")
+        .contains("exit 0");
+  }
+
+  @Test
+  void auditLogsItsMetrics() {
     // LocalStack ignores the template's log group.
     String log =
         "logs filter-log-events --log-group-name /aws/lambda/" + stack.physicalId("AuditFunction");
     Waiting.until(
         "the audit's metrics",
         Duration.ofSeconds(30),
-        () -> stack.aws(log).contains("NewAuditProblems"));
-    assertThat(stack.aws(log)).contains("NewestAgeSeconds");
-    String screen = run(check);
-    assertThat(screen).contains("All is well.", "exit 0");
-    assertThat(screen.lines()).hasSizeLessThan(16);
-    assertThat(run("./vault-snapshot status"))
-        .containsPattern(
-            "production +\\d+ min ago +every minute +passed, \\d+ min ago +- +never +none")
-        .contains("exit 0");
+        () -> Stream.of("NewAuditProblems", "NewestAgeSeconds").allMatch(stack.aws(log)::contains));
+  }
 
+  @Test
+  void backupWithALabelIsListed() throws Exception {
     String byHand = Page.read("docs/backup.md").command("./vault-snapshot backup");
+
     assertThat(run(byHand + "\n./vault-snapshot list"))
         .containsPattern("verified .*-before-upgrade.snap");
+  }
+
+  @Test
+  void variablesThatCheckPrintsWorkInAnotherFolder() throws Exception {
     String export =
-        screen.lines().filter(line -> line.startsWith("  export")).findFirst().orElseThrow();
+        firstRun
+            .checkAfterTheBackup()
+            .lines()
+            .filter(line -> line.startsWith("  export"))
+            .findFirst()
+            .orElseThrow();
+
     assertThat(run(export + "\ncd events\n../vault-snapshot list")).contains("-by-hand.snap");
+  }
+
+  @Test
+  void checkNamesTheRegionOfAMissingStack() throws Exception {
     assertThat(run("./vault-snapshot check --stack-name missing"))
         .contains("doesn't exist in eu-central-1", "exit 2");
   }
@@ -175,95 +213,6 @@ final class DeployIT {
     });
     assertThat(refused).isEmpty();
     assertThat(used).isEqualTo(allowed);
-  }
-
-  /** It breaks the stack that the other tests need. */
-  @Test
-  @Order(Integer.MAX_VALUE)
-  void statusAndCheckNameWhatIsBrokenInTwoStacks() throws Exception {
-    String topic =
-        stack.aws(
-            "sns create-topic --name encrypted --attributes KmsMasterKeyId=alias/aws/sns --output text");
-    Map<String, String> staging =
-        stack.deploySecondCluster(
-            "'Schedule=\"rate(1 day)\"', 'AlarmTopicArn=%s', 'EncryptionKey=sse-s3', 'ReplicaBucketArn=arn:aws:s3:::replica', 'RestoreTestDays=2',"
-                .formatted(topic));
-    assertThat(
-            stack.aws(
-                "cloudwatch describe-alarms --alarm-names "
-                    + staging.get("RestoreTestMissingAlarm")))
-        .contains("\"EvaluationPeriods\": 48");
-    try (GuardedAws guard = new GuardedAws(stack.aws(), Policies.allBut(), "key")) {
-      guard.backdateListings();
-      guard.reportReplication("PENDING");
-      stack.host().connect(staging.getOrDefault("AuditFunction", ""), guard::connect);
-      String bucket = staging.getOrDefault("Bucket", "");
-      store(
-          bucket,
-          new SnapshotName("staging", Instant.now().minus(Duration.ofHours(7)), Optional.empty())
-              .key());
-      assertThat(run("./vault-snapshot backup --config-env staging"))
-          .contains("stored s3://" + bucket + "/staging/", "The audit found: replica: ");
-    }
-    stack.editSamConfig("'Schedule=\"rate(1 minute)\"',", "");
-    String damaged = breakProduction();
-
-    String[] ofProduction = {
-      "The schedule is switched off",
-      "FailedEventsAlarm is on",
-      damaged + ": The snapshot is damaged"
-    };
-    String[] ofStaging = {
-      "older than MaxAgeHours",
-      "no restore test was recorded",
-      "has waited more than 6 hours for its copy"
-    };
-    assertThat(run("./vault-snapshot status"))
-        .containsPattern("production .* switched off .* problems?, .*FailedEventsAlarm")
-        .containsPattern("staging +overdue, 7 h ago +every day .* stuck ")
-        .contains(ofProduction)
-        .contains(ofStaging)
-        .contains(stack.physicalId("AuditFunction") + " audit.json")
-        .contains("exit 1");
-    assertThat(run("./vault-snapshot check"))
-        .contains(ofProduction)
-        .contains(
-            "failed: The schedule is switched off",
-            "SAM keeps the value of a removed line",
-            "exit 1");
-    assertThat(run("./vault-snapshot check --cluster staging"))
-        .contains(ofStaging)
-        .contains("up to 24 hours apart", "can't use the topic's key alias/aws/sns", "exit 1");
-    // The command must see the same times in the listing as the audit.
-    String s3 =
-        "AWS_ENDPOINT_URL_S3=" + Objects.requireNonNull(GUARDS.get("Audit")).proxy().address();
-    assertThat(run(s3 + " ./vault-snapshot list --cluster production"))
-        .containsPattern("damaged, says the audit +" + damaged);
-  }
-
-  /** Returns the key of the damaged snapshot. */
-  private static String breakProduction() {
-    stack.aws("events disable-rule --name " + stack.physicalId("SnapshotFunctionBackup"));
-    // A scheduled backup may still be running, and the audit must read this one as the newest.
-    String key =
-        new SnapshotName("production", Instant.now().plusSeconds(60), Optional.empty()).key();
-    store(stack.physicalId("Bucket"), key);
-    stack.invoke("AuditFunction", "{}");
-    // LocalStack evaluates this alarm, and would end a state that the test has only set.
-    stack.aws(
-        "cloudwatch put-metric-data --namespace AWS/SQS --metric-name ApproximateNumberOfMessagesVisible --value 1 --dimensions QueueName="
-            + stack.physicalId("FailedEvents").replaceFirst(".*/", ""));
-    stack.aws(
-        "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
-            + stack.physicalId("FailedEventsAlarm"));
-    return key;
-  }
-
-  private static void store(String bucket, String key) {
-    stack
-        .aws()
-        .s3()
-        .putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("damaged"));
   }
 
   @Test
@@ -385,4 +334,135 @@ final class DeployIT {
             s3.getObjectTagging(request -> request.bucket(bucket).key(copy)).tagSet().toString())
         .containsExactly("[Tag(Key=retention, Value=hourly)]", "[]");
   }
+
+  /** These tests break the stack. JUnit runs a nested class after the tests around it. */
+  @Nested
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  final class TwoBrokenStacks {
+    private Map<String, String> staging;
+    private String backupOfStaging;
+    private String damaged;
+
+    @BeforeAll
+    void deployStagingAndBreakBoth() throws Exception {
+      String topic =
+          stack.aws(
+              "sns create-topic --name encrypted --attributes KmsMasterKeyId=alias/aws/sns --output text");
+      staging =
+          stack.deploySecondCluster(
+              "'Schedule=\"rate(1 day)\"', 'AlarmTopicArn=%s', 'EncryptionKey=sse-s3', 'ReplicaBucketArn=arn:aws:s3:::replica', 'RestoreTestDays=2',"
+                  .formatted(topic));
+      backupOfStaging = backUpStagingWithAStuckReplica();
+      stack.editSamConfig("'Schedule=\"rate(1 minute)\"',", "");
+      damaged = breakProduction();
+    }
+
+    @Test
+    void restoreTestDaysSetTheAlarm() {
+      assertThat(
+              stack.aws(
+                  "cloudwatch describe-alarms --alarm-names "
+                      + staging.get("RestoreTestMissingAlarm")))
+          .contains("\"EvaluationPeriods\": 48");
+    }
+
+    @Test
+    void backupOfTheSecondClusterNamesWhatItsAuditFound() {
+      assertThat(backupOfStaging)
+          .contains(
+              "stored s3://" + staging.get("Bucket") + "/staging/", "The audit found: replica: ");
+    }
+
+    @Test
+    void statusNamesTheProblemsOfBoth() throws Exception {
+      assertThat(run("./vault-snapshot status"))
+          .containsPattern("production .* switched off .* problems?, .*FailedEventsAlarm")
+          .containsPattern("staging +overdue, 7 h ago +every day .* stuck ")
+          .contains(problemsOfProduction())
+          .contains(problemsOfStaging())
+          .contains(stack.physicalId("AuditFunction") + " audit.json")
+          .contains("exit 1");
+    }
+
+    @Test
+    void checkNamesTheProblemsOfProduction() throws Exception {
+      assertThat(run("./vault-snapshot check"))
+          .contains(problemsOfProduction())
+          .contains(
+              "failed: The schedule is switched off",
+              "SAM keeps the value of a removed line",
+              "exit 1");
+    }
+
+    @Test
+    void checkNamesTheProblemsOfStaging() throws Exception {
+      assertThat(run("./vault-snapshot check --cluster staging"))
+          .contains(problemsOfStaging())
+          .contains("up to 24 hours apart", "can't use the topic's key alias/aws/sns", "exit 1");
+    }
+
+    @Test
+    void listMarksTheDamagedSnapshot() throws Exception {
+      // The command must see the same times in the listing as the audit.
+      String s3 =
+          "AWS_ENDPOINT_URL_S3=" + Objects.requireNonNull(GUARDS.get("Audit")).proxy().address();
+
+      assertThat(run(s3 + " ./vault-snapshot list --cluster production"))
+          .containsPattern("damaged, says the audit +" + damaged);
+    }
+
+    private List<String> problemsOfProduction() {
+      return List.of(
+          "The schedule is switched off",
+          "FailedEventsAlarm is on",
+          damaged + ": The snapshot is damaged");
+    }
+
+    private static List<String> problemsOfStaging() {
+      return List.of(
+          "older than MaxAgeHours",
+          "no restore test was recorded",
+          "has waited more than 6 hours for its copy");
+    }
+
+    /** Returns the screen. */
+    private String backUpStagingWithAStuckReplica() throws Exception {
+      try (GuardedAws guard = new GuardedAws(stack.aws(), Policies.allBut(), "key")) {
+        guard.backdateListings();
+        guard.reportReplication("PENDING");
+        stack.host().connect(staging.getOrDefault("AuditFunction", ""), guard::connect);
+        store(
+            staging.getOrDefault("Bucket", ""),
+            new SnapshotName("staging", Instant.now().minus(Duration.ofHours(7)), Optional.empty())
+                .key());
+        return run("./vault-snapshot backup --config-env staging");
+      }
+    }
+
+  /** Returns the key of the damaged snapshot. */
+  private static String breakProduction() {
+    stack.aws("events disable-rule --name " + stack.physicalId("SnapshotFunctionBackup"));
+    // A scheduled backup may still be running, and the audit must read this one as the newest.
+    String key =
+        new SnapshotName("production", Instant.now().plusSeconds(60), Optional.empty()).key();
+    store(stack.physicalId("Bucket"), key);
+    stack.invoke("AuditFunction", "{}");
+    // LocalStack evaluates this alarm, and would end a state that the test has only set.
+    stack.aws(
+        "cloudwatch put-metric-data --namespace AWS/SQS --metric-name ApproximateNumberOfMessagesVisible --value 1 --dimensions QueueName="
+            + stack.physicalId("FailedEvents").replaceFirst(".*/", ""));
+    stack.aws(
+        "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
+            + stack.physicalId("FailedEventsAlarm"));
+    return key;
+  }
+
+  private static void store(String bucket, String key) {
+    stack
+        .aws()
+        .s3()
+        .putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("damaged"));
+  }
+
+}
 }
