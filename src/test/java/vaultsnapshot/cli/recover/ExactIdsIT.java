@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -111,42 +112,121 @@ final class ExactIdsIT {
     assertThat(vault.diff(before)).isEmpty();
   }
 
-  @Test
-  void itemsComeBackWithAllTheirRecords() throws GeneralSecurityException {
-    String bob = person("bob", "{}");
-    String method = totpMethod();
-    Authenticator phone = new Authenticator(vault.admin(), method, bob);
-    enforce("bob", method, vault.identity("group", "bobs", "{'member_entity_ids':'%s'}", bob));
-    vault.write("identity/oidc/key/team", "{'allowed_client_ids':'*'}");
-    vault.write("identity/oidc/role/team", "{'key':'team'}");
-    policy("oidc", "identity/oidc/token/team");
-    person("sam", "{'policies':'oidc'}");
-    String idToken =
-        vault
-            .admin()
-            .withToken(logIn("sam").get("client_token").getAsString())
-            .get("identity/oidc/token/team")
-            .data()
-            .get("token")
-            .getAsString();
-    String before = vault.snapshot();
-    vault.delete(
-        "identity/mfa/login-enforcement/bob",
-        "identity/mfa/method/totp/" + method,
-        "identity/oidc/role/team",
-        "identity/oidc/key/team");
-    // The server deletes the public keys when it next looks for expired ones, as after a restore.
-    vault.admin().restore(Path.of(vault.snapshot()), false);
-    Waiting.until("the restore", Duration.ofMinutes(1), () -> vault.has("kv/shared"));
+  /** Items that need a pause are deleted, and so are engines that alone would need none. */
+  @Nested
+  final class RunThatPausesAnyway {
+    private static String method;
+    private static Authenticator phone;
+    private static String idToken;
+    private static String issuer;
+    private static String serial;
+    private static Result planWithoutTheMethod;
+    private static String printed;
 
-    assertThat(output(vault.recover(before, "identity/mfa/login-enforcement/bob", "--dry-run"), 3))
-        .contains("should work, and won't", "identity/mfa/method/" + method, "can't use that");
-    output(vault.recover(before, "identity/mfa/", "identity/oidc/"), 0);
+    @BeforeAll
+    static void deleteAndRecover() {
+      createItems();
+      createEngines();
+      String before = vault.snapshot();
+      vault.delete(
+          "identity/mfa/login-enforcement/bob",
+          "identity/mfa/method/totp/" + method,
+          "identity/oidc/role/team",
+          "identity/oidc/key/team",
+          "sys/mounts/ca",
+          "sys/mounts/history",
+          "sys/mounts/partly");
+      // The server deletes the public keys when it next looks for expired ones, as after a restore.
+      vault.admin().restore(Path.of(vault.snapshot()), false);
+      Waiting.until("the restore", Duration.ofMinutes(1), () -> vault.has("kv/shared"));
 
-    assertThat(phone.finish(vault.admin(), logIn("bob")).get("client_token").getAsString())
-        .isNotEmpty();
-    assertThat(IdToken.verify(vault.admin(), idToken).get("sub").getAsString())
-        .isEqualTo(vault.id("entity", "sam"));
+      planWithoutTheMethod =
+          vault.recover(before, "identity/mfa/login-enforcement/bob", "--dry-run");
+      printed =
+          output(
+              vault.recover(
+                  before,
+                  "identity/mfa/",
+                  "identity/oidc/",
+                  "ca/",
+                  "history/",
+                  "partly/",
+                  "--exclude",
+                  "partly/b"),
+              0);
+    }
+
+    private static void createItems() {
+      String bob = person("bob", "{}");
+      method = totpMethod();
+      phone = new Authenticator(vault.admin(), method, bob);
+      enforce("bob", method, vault.identity("group", "bobs", "{'member_entity_ids':'%s'}", bob));
+      vault.write("identity/oidc/key/team", "{'allowed_client_ids':'*'}");
+      vault.write("identity/oidc/role/team", "{'key':'team'}");
+      policy("oidc", "identity/oidc/token/team");
+      person("sam", "{'policies':'oidc'}");
+      idToken =
+          vault
+              .admin()
+              .withToken(logIn("sam").get("client_token").getAsString())
+              .get("identity/oidc/token/team")
+              .data()
+              .get("token")
+              .getAsString();
+    }
+
+    private static void createEngines() {
+      vault.enable("ca", "pki");
+      issuer =
+          vault
+              .write("ca/root/generate/internal", "{'common_name':'CA','key_type':'ec'}")
+              .get("issuer_id")
+              .getAsString();
+      vault.write("ca/roles/web", "{'allow_any_name':true,'key_type':'ec','max_ttl':'1h'}");
+      serial =
+          vault.write("ca/issue/web", "{'common_name':'a'}").get("serial_number").getAsString();
+      vault.write("ca/revoke", "{'serial_number':'%s'}", serial);
+      vault.enable("history", "kv2");
+      List.of(1, 2)
+          .forEach(version -> vault.write("history/data/a", "{'data':{'version':%d}}", version));
+      vault.enable("partly", "kv2");
+      List.of("a", "b").forEach(name -> vault.write("partly/data/" + name, "{'data':{'a':1}}"));
+    }
+
+    @Test
+    void planNamesTheMethodThatAnEnforcementNeeds() {
+      assertThat(output(planWithoutTheMethod, 3))
+          .contains("should work, and won't", "identity/mfa/method/" + method, "can't use that");
+    }
+
+    @Test
+    void mfaMethodAcceptsTheCodesOfTheOldPhone() {
+      assertThat(phone.finish(vault.admin(), logIn("bob")).get("client_token").getAsString())
+          .isNotEmpty();
+    }
+
+    @Test
+    void oidcKeyVerifiesOldTokens() throws GeneralSecurityException {
+      assertThat(IdToken.verify(vault.admin(), idToken).get("sub").getAsString())
+          .isEqualTo(vault.id("entity", "sam"));
+    }
+
+    @Test
+    void caComesBackWithItsIdAndItsRevocations() {
+      assertThat(printed).contains("lack the revocations and key versions from after the snapshot");
+      assertThat(vault.read("ca/config/issuers", "default")).isEqualTo(issuer);
+      assertThat(vault.read("ca/cert/" + serial, "revocation_time")).isNotEqualTo("0");
+    }
+
+    @Test
+    void secretComesBackWithItsVersions() {
+      assertThat(vault.has("history/data/a?version=2")).isTrue();
+    }
+
+    @Test
+    void excludedSecretStaysDeleted() {
+      assertThat(vault.admin().list("partly/metadata")).containsExactly("a");
+    }
   }
 
   @Test
@@ -210,47 +290,6 @@ final class ExactIdsIT {
   }
 
   @Test
-  void enginesComeBackWholeIfTheRunPausesAnyway() {
-    vault.enable("ca", "pki");
-    String issuer =
-        vault
-            .write("ca/root/generate/internal", "{'common_name':'CA','key_type':'ec'}")
-            .get("issuer_id")
-            .getAsString();
-    vault.write("ca/roles/web", "{'allow_any_name':true,'key_type':'ec','max_ttl':'1h'}");
-    String serial =
-        vault.write("ca/issue/web", "{'common_name':'a'}").get("serial_number").getAsString();
-    vault.write("ca/revoke", "{'serial_number':'%s'}", serial);
-    vault.enable("history", "kv2");
-    List.of(1, 2)
-        .forEach(version -> vault.write("history/data/a", "{'data':{'version':%d}}", version));
-    vault.enable("partly", "kv2");
-    List.of("a", "b").forEach(name -> vault.write("partly/data/" + name, "{'data':{'a':1}}"));
-    vault.write("auth/userpass/users/reason", PASSWORD);
-    String before = vault.snapshot();
-    vault.delete(
-        "sys/mounts/ca", "sys/mounts/history", "sys/mounts/partly", "auth/userpass/users/reason");
-
-    assertThat(
-            output(
-                vault.recover(
-                    before,
-                    "ca/",
-                    "history/",
-                    "partly/",
-                    "--exclude",
-                    "partly/b",
-                    "auth/userpass/users/reason"),
-                0))
-        .contains("lack the revocations and key versions from after the snapshot");
-
-    assertThat(vault.read("ca/config/issuers", "default")).isEqualTo(issuer);
-    assertThat(vault.read("ca/cert/" + serial, "revocation_time")).isNotEqualTo("0");
-    assertThat(vault.has("history/data/a?version=2")).isTrue();
-    assertThat(vault.admin().list("partly/metadata")).containsExactly("a");
-  }
-
-  @Test
   void singleCaKeepsItsIdAndItsRevocationIsNamed() {
     vault.enable("root", "pki");
     vault.write("root/root/generate/internal", "{'common_name':'Root','key_type':'ec'}");
@@ -283,92 +322,192 @@ final class ExactIdsIT {
         .isNotEqualTo("0");
   }
 
-  @Test
-  void entitiesGetTheirAliasesBackAndTheirTokensWorkAgain() {
-    policy("by-id", "kv/{{identity.entity.id}}");
-    String deleted = person("deleted", "{'policies':'by-id'}");
-    vault.write("kv/" + deleted, "{'a':'b'}");
-    String team =
-        vault.identity(
-            "group", "readers", "{'policies':'reader','member_entity_ids':'%s'}", deleted);
-    vault.write("sys/auth/local", "{'type':'userpass','local':true}");
-    vault.write("auth/local/users/deleted", PASSWORD);
-    vault.alias(deleted, vault.read("sys/auth/local", "accessor"), "deleted");
-    JsonObject token = logIn("deleted");
-    String merged = person("merged", "{}");
-    String other = vault.identity("entity", "other", "{'policies':'reader'}");
-    String before = vault.snapshot();
-    vault.delete("identity/entity/id/" + deleted);
-    String fromLogin = logIn("deleted").get("entity_id").getAsString();
-    vault.write(
-        "identity/entity/merge", "{'from_entity_ids':'%s','to_entity_id':'%s'}", merged, other);
-    assertThat(vault.mayRead(token, "kv/shared")).isFalse();
-    String[] arguments = {
-      "recover",
-      "--snapshot",
-      before,
-      "--confirm",
-      "127.0.0.1",
-      "--exact",
-      "--overwrite",
-      "identity/entity/name/deleted",
-      "identity/entity/name/merged"
-    };
+  /** One entity is deleted and one is merged, and a transit key becomes exportable. */
+  @Nested
+  final class ExactOverwrite {
+    private static final String KEY = "transit/keys/k";
 
-    Result withoutYes = vault.run(new TestCommandLine(vault.variables()), List.of("no"), arguments);
-    assertThat(output(withoutYes, 3)).contains("Nothing was changed.");
-    assertThat(
-            output(vault.run(new TestCommandLine(vault.variables()), List.of("yes"), arguments), 0))
-        .contains("which a login has created", "take back an alias that other has now");
+    private static String deleted;
+    private static String team;
+    private static JsonObject token;
+    private static String merged;
+    private static String other;
+    private static String fromLogin;
+    private static List<String> ciphertexts;
+    private static Result planWithoutPause;
+    private static Result declined;
+    private static String printed;
+    private static List<String> left;
 
-    assertThat(vault.mayRead(token, "kv/shared")).isTrue();
-    assertThat(vault.mayRead(token, "kv/" + deleted)).isTrue();
-    assertThat(logIn("deleted").get("entity_id").getAsString()).isEqualTo(deleted);
-    assertThat(vault.logIn("auth/local/login/deleted", PASSWORD).get("entity_id").getAsString())
-        .isEqualTo(deleted);
-    assertThat(logIn("merged").get("entity_id").getAsString()).isEqualTo(merged);
-    assertThat(vault.has("identity/entity/id/" + fromLogin)).isFalse();
-    assertThat(vault.id("entity", "other")).isEqualTo(other);
-    assertThat(vault.id("group", "readers")).isEqualTo(team);
-    assertThat(vault.diff(before)).isEmpty();
+    @BeforeAll
+    static void changeAndRecover() {
+      createEntities();
+      vault.enable("transit", "transit");
+      vault.write(KEY, "{}");
+      String first = encrypt();
+      String before = vault.snapshot();
+
+      vault.delete("identity/entity/id/" + deleted);
+      fromLogin = logIn("deleted").get("entity_id").getAsString();
+      vault.write(
+          "identity/entity/merge", "{'from_entity_ids':'%s','to_entity_id':'%s'}", merged, other);
+      assertThat(vault.mayRead(token, "kv/shared")).isFalse();
+      vault.write(KEY + "/rotate", "{}");
+      ciphertexts = List.of(first, encrypt());
+      vault.write(KEY + "/config", "{'exportable':true,'min_decryption_version':2}");
+
+      planWithoutPause = vault.recover(before, KEY, "--dry-run");
+      String[] arguments = {
+        "recover",
+        "--snapshot",
+        before,
+        "--confirm",
+        "127.0.0.1",
+        "--exact",
+        "--overwrite",
+        "identity/entity/name/deleted",
+        "identity/entity/name/merged",
+        KEY
+      };
+      TestCommandLine cli = new TestCommandLine(vault.variables());
+      declined = vault.run(cli, List.of("no"), arguments);
+      printed = output(vault.run(cli, List.of("yes"), arguments), 0);
+      left = vault.diff(before);
+    }
+
+    private static void createEntities() {
+      policy("by-id", "kv/{{identity.entity.id}}");
+      deleted = person("deleted", "{'policies':'by-id'}");
+      vault.write("kv/" + deleted, "{'a':'b'}");
+      team =
+          vault.identity(
+              "group", "readers", "{'policies':'reader','member_entity_ids':'%s'}", deleted);
+      vault.write("sys/auth/local", "{'type':'userpass','local':true}");
+      vault.write("auth/local/users/deleted", PASSWORD);
+      vault.alias(deleted, vault.read("sys/auth/local", "accessor"), "deleted");
+      token = logIn("deleted");
+      merged = person("merged", "{}");
+      other = vault.identity("entity", "other", "{'policies':'reader'}");
+    }
+
+    private static String encrypt() {
+      return vault
+          .write("transit/encrypt/k", "{'plaintext':'aGk='}")
+          .get("ciphertext")
+          .getAsString();
+    }
+
+    @Test
+    void noChangesNothing() {
+      assertThat(output(declined, 3)).contains("Nothing was changed.");
+    }
+
+    @Test
+    void tokenOfTheDeletedEntityWorksAgain() {
+      assertThat(vault.mayRead(token, "kv/shared")).isTrue();
+      assertThat(vault.mayRead(token, "kv/" + deleted)).isTrue();
+      assertThat(vault.id("group", "readers")).isEqualTo(team);
+    }
+
+    @Test
+    void deletedEntityReplacesTheOneThatALoginHasCreated() {
+      assertThat(printed).contains("which a login has created");
+      assertThat(logIn("deleted").get("entity_id").getAsString()).isEqualTo(deleted);
+      assertThat(vault.has("identity/entity/id/" + fromLogin)).isFalse();
+    }
+
+    @Test
+    void aliasOfALocalLoginMethodComesBack() {
+      assertThat(vault.logIn("auth/local/login/deleted", PASSWORD).get("entity_id").getAsString())
+          .isEqualTo(deleted);
+    }
+
+    @Test
+    void mergedEntityTakesItsAliasBack() {
+      assertThat(printed).contains("take back an alias that other has now");
+      assertThat(logIn("merged").get("entity_id").getAsString()).isEqualTo(merged);
+      assertThat(vault.id("entity", "other")).isEqualTo(other);
+    }
+
+    @Test
+    void exportableGoesOffOnlyInAPause() {
+      assertThat(output(planWithoutPause, 3))
+          .contains("can't turn exportable off")
+          .doesNotContain("change exportable");
+      assertThat(vault.read(KEY, "exportable")).isEqualTo("false");
+    }
+
+    @Test
+    void oldAndNewVersionsOfTheKeyDecrypt() {
+      for (String text : ciphertexts) {
+        assertThat(vault.write("transit/decrypt/k", "{'ciphertext':'%s'}", text).toString())
+            .contains("aGk=");
+      }
+    }
+
+    @Test
+    void onlyTheRotatedKeyStillDiffers() {
+      assertThat(left).singleElement().asString().startsWith("~ " + KEY + " ");
+    }
   }
 
-  @Test
-  void externalGroupGetsNoOldMembersAndALoginAfterThePlanStopsTheRun() {
-    LocalIssuer provider = new LocalIssuer();
-    String accessor = vault.enable("auth/jwt", "jwt");
-    vault.write("auth/jwt/config", "{'jwt_validation_pubkeys':['%s']}", provider.publicKeyPem());
-    // The test's provider has no claim for groups, so the subject is also the name of one.
-    vault.write(
-        "auth/jwt/role/sso",
-        "{'role_type':'jwt','user_claim':'sub','groups_claim':'sub','bound_audiences':'%s'}",
-        LocalIssuer.AUDIENCE);
-    String group = vault.identity("group", "admins", "{'type':'external','policies':'reader'}");
-    vault.write(
-        "identity/group-alias",
-        "{'name':'leaver','canonical_id':'%s','mount_accessor':'%s'}",
-        group,
-        accessor);
-    JsonObject leaver =
-        vault.logIn(
-            "auth/jwt/login",
-            "{'role':'sso','jwt':'%s'}",
-            provider.token("leaver", Duration.ofHours(1)));
-    assertThat(vault.mayRead(leaver, "kv/shared")).isTrue();
-    String late = person("late", "{}");
-    String before = vault.snapshot();
-    vault.delete("identity/group/name/admins", "identity/entity/name/late");
-    TestCommandLine interrupted = new TestCommandLine(vault.variables());
-    interrupted.when("[y/N]", () -> logIn("late"));
+  /** An external group and an entity are deleted. Its user logs in during the first of two runs. */
+  @Nested
+  final class LoginAfterThePlan {
+    private static String group;
+    private static JsonObject leaver;
+    private static String late;
+    private static Result firstRun;
 
-    String[] arguments = {"--exact", "identity/group/name/admins", "identity/entity/name/late"};
-    assertThat(output(vault.recover(interrupted, before, arguments), 3))
-        .contains("identity/entity/name/late has changed since you started");
-    output(vault.recover(before, arguments), 0);
+    @BeforeAll
+    static void deleteAndRecover() {
+      LocalIssuer provider = new LocalIssuer();
+      String accessor = vault.enable("auth/jwt", "jwt");
+      vault.write("auth/jwt/config", "{'jwt_validation_pubkeys':['%s']}", provider.publicKeyPem());
+      // The test's provider has no claim for groups, so the subject is also the name of one.
+      vault.write(
+          "auth/jwt/role/sso",
+          "{'role_type':'jwt','user_claim':'sub','groups_claim':'sub','bound_audiences':'%s'}",
+          LocalIssuer.AUDIENCE);
+      group = vault.identity("group", "admins", "{'type':'external','policies':'reader'}");
+      vault.write(
+          "identity/group-alias",
+          "{'name':'leaver','canonical_id':'%s','mount_accessor':'%s'}",
+          group,
+          accessor);
+      leaver =
+          vault.logIn(
+              "auth/jwt/login",
+              "{'role':'sso','jwt':'%s'}",
+              provider.token("leaver", Duration.ofHours(1)));
+      assertThat(vault.mayRead(leaver, "kv/shared")).isTrue();
+      late = person("late", "{}");
+      String before = vault.snapshot();
+      vault.delete("identity/group/name/admins", "identity/entity/name/late");
 
-    assertThat(vault.id("group", "admins")).isEqualTo(group);
-    assertThat(vault.mayRead(leaver, "kv/shared")).isFalse();
-    assertThat(logIn("late").get("entity_id").getAsString()).isEqualTo(late);
+      TestCommandLine interrupted = new TestCommandLine(vault.variables());
+      interrupted.when("[y/N]", () -> logIn("late"));
+      String[] arguments = {"--exact", "identity/group/name/admins", "identity/entity/name/late"};
+      firstRun = vault.recover(interrupted, before, arguments);
+      output(vault.recover(before, arguments), 0);
+    }
+
+    @Test
+    void loginStopsTheFirstRun() {
+      assertThat(output(firstRun, 3))
+          .contains("identity/entity/name/late has changed since you started");
+    }
+
+    @Test
+    void entityGetsItsOldIdInTheSecondRun() {
+      assertThat(logIn("late").get("entity_id").getAsString()).isEqualTo(late);
+    }
+
+    @Test
+    void externalGroupGetsItsIdButNoOldMembers() {
+      assertThat(vault.id("group", "admins")).isEqualTo(group);
+      assertThat(vault.mayRead(leaver, "kv/shared")).isFalse();
+    }
   }
 
   @Test
@@ -441,30 +580,6 @@ final class ExactIdsIT {
   }
 
   @Test
-  void exportableGoesOffOnlyInAPauseAndOldVersionsDecryptAgain() {
-    vault.enable("transit", "transit");
-    vault.write("transit/keys/k", "{}");
-    String first =
-        vault.write("transit/encrypt/k", "{'plaintext':'aGk='}").get("ciphertext").getAsString();
-    String before = vault.snapshot();
-    vault.write("transit/keys/k/rotate", "{}");
-    String second =
-        vault.write("transit/encrypt/k", "{'plaintext':'aGk='}").get("ciphertext").getAsString();
-    vault.write("transit/keys/k/config", "{'exportable':true,'min_decryption_version':2}");
-
-    assertThat(output(vault.recover(before, "transit/keys/k", "--dry-run"), 3))
-        .contains("can't turn exportable off")
-        .doesNotContain("change exportable");
-    output(vault.recover(before, "transit/keys/k", "--exact", "--overwrite"), 0);
-
-    assertThat(vault.read("transit/keys/k", "exportable")).isEqualTo("false");
-    for (String text : List.of(first, second)) {
-      assertThat(vault.write("transit/decrypt/k", "{'ciphertext':'%s'}", text).toString())
-          .contains("aGk=");
-    }
-  }
-
-  @Test
   void autopilotComesBackOnlyByItsName() {
     String path = "sys/storage/raft/autopilot/configuration";
     String before = vault.snapshot();
@@ -500,7 +615,7 @@ final class ExactIdsIT {
 
   @Test
   @Tag("openbao-only")
-  void planRefusesATakenNameAndWholeHidesNoRefusal() {
+  void planRefusesATakenName() {
     String id = vault.identity("entity", "max", "{}");
     String before = vault.snapshot();
     vault.write("identity/entity/id/" + id, "{'name':'max-old'}");
@@ -512,7 +627,12 @@ final class ExactIdsIT {
                     before, "identity/entity/name/max", "--exact", "--overwrite", "--dry-run"),
                 3))
         .contains("Rename that one first");
-    assertThat(output(vault.recover(before, "sys/audit/file", "--whole"), 3))
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void wholeHidesNoRefusal() {
+    assertThat(output(vault.recover(vault.snapshot(), "sys/audit/file", "--whole"), 3))
         .contains("enable it yourself");
   }
 

@@ -6,7 +6,6 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +27,10 @@ final class LargeSecretIT {
   @AutoClose private static OperatedCluster vault;
   private static String before;
   private static String after;
+  private static Result refusedRecover;
+  private static Result refusedUndo;
 
+  /** The commands are refused with the default limit. The tests repeat them with a higher one. */
   @BeforeAll
   static void loseTheSecrets() {
     vault = new OperatedCluster(LocalCluster.start(1, LargeSecretIT::addLimits));
@@ -42,6 +44,11 @@ final class LargeSecretIT {
     before = vault.snapshot();
     vault.delete("kv/metadata/recovered", "kv/metadata/undone");
     after = vault.snapshot();
+
+    restartWith(Optional.empty());
+    refusedRecover = recover();
+    refusedUndo = undo();
+    restartWith(Optional.of(2_000));
   }
 
   private static void addLimits(JsonObject configuration) {
@@ -59,24 +66,27 @@ final class LargeSecretIT {
     vault.cluster().leader();
   }
 
-  private static void comesBackAfterTheAdvice(String name, Supplier<Result> command) {
-    restartWith(Optional.empty());
-    String refusal = output(command.get(), 3);
-    assertThat(refusal).contains("Increase " + SETTING);
+  private static Result recover() {
+    return vault.recover(before, "kv/recovered");
+  }
 
-    restartWith(Optional.of(2_000));
-    output(command.get(), 0);
-
-    assertThat(vault.read("kv/data/" + name).get("data")).isEqualTo(VALUE);
+  private static Result undo() {
+    return vault.undo(before, after, "--path", "kv/undone");
   }
 
   @Test
   void recoverNamesTheSetting() {
-    comesBackAfterTheAdvice("recovered", () -> vault.recover(before, "kv/recovered"));
+    assertThat(output(refusedRecover, 3)).contains("Increase " + SETTING);
+
+    output(recover(), 0);
+    assertThat(vault.read("kv/data/recovered").get("data")).isEqualTo(VALUE);
   }
 
   @Test
   void undoNamesTheSetting() {
-    comesBackAfterTheAdvice("undone", () -> vault.undo(before, after, "--path", "kv/undone"));
+    assertThat(output(refusedUndo, 3)).contains("Increase " + SETTING);
+
+    output(undo(), 0);
+    assertThat(vault.read("kv/data/undone").get("data")).isEqualTo(VALUE);
   }
 }

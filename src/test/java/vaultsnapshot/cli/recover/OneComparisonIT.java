@@ -71,30 +71,39 @@ final class OneComparisonIT {
   }
 
   @Test
-  void secretGoesToItsMovedEngineAndNotToTheNewOne() throws IOException {
+  void secretGoesToItsMovedEngineAndNotToTheNewOne() {
     vault.enable("secret", "kv2");
     vault.write("secret/data/db", "{'data':{'password':'old'}}");
-    vault.write("secret/data/mail", "{'data':{'password':'old'}}");
     String before = vault.snapshot();
     vault.move("secret", "legacy");
     vault.enable("secret", "kv2");
     vault.write("secret/data/db", "{'data':{'password':'of the new engine'}}");
     vault.delete("legacy/metadata/db");
-    vault.write("legacy/data/mail", "{'data':{'password':'later'}}");
 
     assertThat(vault.diff(before)).contains("- secret/db");
     assertThat(output(vault.recover(before, "secret/db"), 0)).contains("Recovered legacy/db.");
+
     assertThat(vault.read("legacy/data/db").toString()).contains("old");
     assertThat(vault.read("secret/data/db").toString()).contains("of the new engine");
+  }
 
-    Path line = Files.writeString(vault.file("moved.txt"), "~ secret/  path secret/ -> legacy/");
+  @Test
+  void lineOfAMoveTakesBackOnlyTheMoveOnceThePathIsFree() throws IOException {
+    vault.enable("apps", "kv2");
+    vault.write("apps/data/mail", "{'data':{'password':'old'}}");
+    String before = vault.snapshot();
+    vault.move("apps", "moved");
+    vault.enable("apps", "kv2");
+    vault.write("apps/data/db", "{'data':{'password':'of the new engine'}}");
+    vault.write("moved/data/mail", "{'data':{'password':'later'}}");
+    Path line = Files.writeString(vault.file("moved.txt"), "~ apps/  path apps/ -> moved/");
+
     assertThat(output(vault.recover(before, "--paths", line.toString(), "--overwrite"), 3))
         .contains("another engine has its old path");
-    vault.delete("sys/mounts/secret");
+    vault.delete("sys/mounts/apps");
     output(vault.recover(before, "--paths", line.toString(), "--overwrite"), 0);
-    assertThat(vault.read("secret/data/mail").toString())
-        .as("that line means no item")
-        .contains("later");
+
+    assertThat(vault.read("apps/data/mail").toString()).contains("later");
   }
 
   @ParameterizedTest

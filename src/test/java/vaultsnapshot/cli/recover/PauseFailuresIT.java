@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,84 +47,99 @@ final class PauseFailuresIT {
     }
   }
 
-  /** The steps share a cluster, because three nodes take long to start. */
-  @Test
-  @Tag("both-products")
-  void standbyAndLeaderFail() {
-    try (LocalCluster cluster = LocalCluster.start(3)) {
-      loseLoginMethod(cluster);
-      if (Product.chosen() == Product.OPENBAO) {
-        interruptionLeavesTheStandbysBehind(cluster);
-        standbyMissesTheEndOfThePause(cluster);
+  /** The tests share a cluster, because three nodes take long to start. */
+  @Nested
+  final class OnThreeNodes {
+    @AutoClose private static LocalCluster cluster;
+    @TempDir private static Path snapshots;
+
+    @BeforeAll
+    static void start() {
+      cluster = LocalCluster.start(3);
+      addLoginMethod(cluster, snapshots);
+    }
+
+    @BeforeEach
+    void startKilledNodesAndLoseTheLoginMethod() throws IOException {
+      cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(cluster::startNode);
+      cluster.admin().delete("sys/auth/userpass");
+      cluster.standbys().forEach(this::awaitData);
+      Files.copy(snapshots.resolve("older.snap"), folder.resolve("older.snap"));
+    }
+
+    private void awaitData(LocalNode standby) {
+      long index = appliedIndex(cluster.leader());
+      Waiting.until(
+          "the standby's data", Duration.ofMinutes(1), () -> appliedIndex(standby) >= index);
+    }
+
+    /**
+     * The data comes back, but nothing tells the standbys, and a second run finds nothing to do.
+     */
+    @Test
+    void interruptionLeavesTheStandbysBehind() {
+      cli = commandLine(cluster, cluster.leader().address().toString());
+      cli.when(Stage.APPLYING, () -> Thread.currentThread().interrupt());
+
+      assertThat(recover(cluster)).isNotZero();
+
+      for (LocalNode standby : cluster.standbys()) {
+        assertThat(cli.err()).containsSubsequence("restart and unseal them", standby.id());
       }
-      leaderDiesWithTheSnapshot(cluster);
     }
-  }
 
-  /** The data comes back, but nothing tells the standbys, and a second run finds nothing to do. */
-  private void interruptionLeavesTheStandbysBehind(LocalCluster cluster) {
-    cli = commandLine(cluster, cluster.leader().address().toString());
-    cli.when(Stage.APPLYING, () -> Thread.currentThread().interrupt());
+    @Test
+    void standbyMissesTheEndOfThePause() {
+      LocalNode standby = cluster.standbys().getFirst();
+      cli = commandLine(cluster, cluster.leader().address().toString());
+      cli.when(Stage.SENDING, standby::freeze);
 
-    assertThat(recover(cluster)).isNotZero();
+      assertThat(recover(cluster)).as(cli::err).isZero();
 
-    for (LocalNode standby : cluster.standbys()) {
-      assertThat(cli.err()).containsSubsequence("restart and unseal them", standby.id());
+      assertThat(cli.err())
+          .containsSubsequence(
+              "The node " + standby.id(), "catch up", "Then restart and unseal it");
+      assertThat(cli.err()).containsOnlyOnce("The node ");
+      // At its first start, it loads the mounts that it had before it went down.
+      standby.kill();
+      cluster.startNode(standby);
+      awaitData(standby);
+      standby.kill();
+      cluster.startNode(standby);
+      BaoApi restarted = standby.api().withToken(cluster.keys().rootToken());
+      Waiting.until(
+          "the recovered user on the standby",
+          Duration.ofMinutes(1),
+          () -> restarted.statusOf("auth/userpass/users/ann").equals(Optional.of(200)));
+      standby.kill();
+      deleteBackup();
+      cluster.admin().delete("sys/auth/userpass");
+      assertThat(recover(cluster, "--dry-run")).as(cli::err).isZero();
+      assertThat(cli.out()).as("before the question").contains("The node " + standby.id());
     }
-    deleteBackup();
-    cluster.admin().delete("sys/auth/userpass");
-  }
 
-  private void standbyMissesTheEndOfThePause(LocalCluster cluster) {
-    LocalNode standby = cluster.standbys().getFirst();
-    cli = commandLine(cluster, cluster.leader().address().toString());
-    cli.when(Stage.SENDING, standby::freeze);
+    private static long appliedIndex(LocalNode node) {
+      return Json.wholeNumber(node.api().get("sys/leader").body(), "raft_applied_index").orElse(0L);
+    }
 
-    assertThat(recover(cluster)).as(cli::err).isZero();
+    @Test
+    @Tag("both-products")
+    void leaderDiesWithTheSnapshot() {
+      LocalNode leader = cluster.leader();
+      cli = commandLine(cluster, cluster.vaultAddress());
+      cli.when(Stage.APPLYING, leader::kill);
 
-    assertThat(cli.err())
-        .containsSubsequence("The node " + standby.id(), "catch up", "Then restart and unseal it");
-    assertThat(cli.err()).containsOnlyOnce("The node ");
-    // At its first start, it loads the mounts that it had before it went down.
-    standby.kill();
-    cluster.startNode(standby);
-    long index = appliedIndex(cluster.leader());
-    Waiting.until(
-        "the standby's data", Duration.ofMinutes(1), () -> appliedIndex(standby) >= index);
-    standby.kill();
-    cluster.startNode(standby);
-    BaoApi restarted = standby.api().withToken(cluster.keys().rootToken());
-    Waiting.until(
-        "the recovered user on the standby",
-        Duration.ofMinutes(1),
-        () -> restarted.statusOf("auth/userpass/users/ann").equals(Optional.of(200)));
-    standby.kill();
-    deleteBackup();
-    cluster.admin().delete("sys/auth/userpass");
-    assertThat(recover(cluster, "--dry-run")).as(cli::err).isZero();
-    assertThat(cli.out()).as("before the question").contains("The node " + standby.id());
-    cluster.startNode(standby);
-  }
+      int exitCode = recover(cluster);
 
-  private static long appliedIndex(LocalNode node) {
-    return Json.wholeNumber(node.api().get("sys/leader").body(), "raft_applied_index").orElse(0L);
-  }
-
-  private void leaderDiesWithTheSnapshot(LocalCluster cluster) {
-    LocalNode leader = cluster.leader();
-    cli = commandLine(cluster, cluster.vaultAddress());
-    cli.when(Stage.APPLYING, leader::kill);
-
-    int exitCode = recover(cluster);
-
-    // The dying node may or may not have passed the snapshot on.
-    BaoApi admin = cluster.admin();
-    assertThat(cli.out()).as(cli::err).contains("The pause has ended.");
-    boolean isBack = admin.get("sys/auth").data().has("userpass/");
-    assertThat(cli.out().contains("The data is back")).as(cli::err).isEqualTo(isBack);
-    assertThat(cli.err().contains("still has its old data")).as(cli::err).isEqualTo(!isBack);
-    assertThat(exitCode == 0 && !isBack).isFalse();
-    assertThat(admin.list("sys/quotas/rate-limit")).isEmpty();
+      // The dying node may or may not have passed the snapshot on.
+      BaoApi admin = cluster.admin();
+      assertThat(cli.out()).as(cli::err).contains("The pause has ended.");
+      boolean isBack = admin.get("sys/auth").data().has("userpass/");
+      assertThat(cli.out().contains("The data is back")).as(cli::err).isEqualTo(isBack);
+      assertThat(cli.err().contains("still has its old data")).as(cli::err).isEqualTo(!isBack);
+      assertThat(exitCode == 0 && !isBack).isFalse();
+      assertThat(admin.list("sys/quotas/rate-limit")).isEmpty();
+    }
   }
 
   @Test
@@ -195,11 +215,15 @@ final class PauseFailuresIT {
   }
 
   private void loseLoginMethod(LocalCluster cluster) {
+    addLoginMethod(cluster, folder);
+    cluster.admin().delete("sys/auth/userpass");
+  }
+
+  private static void addLoginMethod(LocalCluster cluster, Path snapshots) {
     BaoApi admin = cluster.admin();
     new BaoSetup(admin).enableAuth("userpass", "userpass");
     new BaoSetup(admin).user("userpass", "ann", "secret", List.of());
-    admin.snapshot(folder.resolve("older.snap"));
-    admin.delete("sys/auth/userpass");
+    admin.snapshot(snapshots.resolve("older.snap"));
   }
 
   private TestCommandLine commandLine(LocalCluster cluster, String address) {

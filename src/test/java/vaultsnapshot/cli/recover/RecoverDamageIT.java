@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,12 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.cli.CommandLineProcess.Running;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.restore.StageTexts;
@@ -254,7 +252,7 @@ final class RecoverDamageIT {
   }
 
   @Test
-  void oldLoginsAndCredentialsWorkOnEachNode() {
+  void oldLoginsWorkOnEachNode() {
     for (LocalNode node : cluster.nodes()) {
       // For some seconds after a restore, standbys redirect a login instead of forwarding it.
       Waiting.until(
@@ -270,6 +268,10 @@ final class RecoverDamageIT {
       }
     }
     assertThat(admin.list("auth/approle/role/mailer/secret-id")).hasSize(3);
+  }
+
+  @Test
+  void entityGetsItsAliasBack() {
     assertThat(
             admin
                 .post("auth/userpass/login/judy", Json.of("password", "CANARY-1"))
@@ -277,10 +279,18 @@ final class RecoverDamageIT {
                 .get("entity_id")
                 .getAsString())
         .isEqualTo(id("entity", "dave"));
+  }
+
+  @Test
+  void groupsGetTheirSubgroupsAndAliasesBack() {
     assertThat(Json.texts(admin.get("identity/group/name/parent").data(), "member_group_ids"))
         .containsExactly(id("group", "old"));
     assertThat(admin.get("identity/group/name/outside").data().get("alias").toString())
         .contains("admins");
+  }
+
+  @Test
+  void databaseGivesCredentialsThatWork() {
     admin.get("database/creds/app");
     assertThat(
             database.accepts(
@@ -291,7 +301,7 @@ final class RecoverDamageIT {
   }
 
   @Test
-  void oldCredentialsComeBackOnlyForTypedPaths() {
+  void oldCredentialsComeBackForTypedPaths() {
     for (String namespace : namespaces) {
       admin.post(namespace + "auth/userpass/login/heidi", Json.of("password", "CANARY-2"));
     }
@@ -323,95 +333,104 @@ final class RecoverDamageIT {
     admin.post("auth/userpass/login/heidi", Json.of("password", "CANARY-1"));
     assertThat(admin.get("transit/keys/signing-ecdsa-p256").data().get("latest_version").getAsInt())
         .isEqualTo(1);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void oldCredentialsAreRefusedForAListOfPaths() {
     assertThat(run("recover", "--overwrite", "--old-credentials", "--paths", "undo.txt").exitCode())
         .isEqualTo(ExitCode.USAGE);
   }
 
-  /** A deleted role leaves its accessors behind, and the server deletes them once a minute. */
   @Test
-  void leftoversThatVanishAfterThePlanComeBackToo() throws IOException {
-    admin.delete("auth/approle/role/mailer");
-    admin.delete("sys/policies/acl/app-mail");
-    Running recovery =
-        new CommandLineProcess(folder, vault.variables())
-            .start(
-                "recover",
-                "--snapshot",
-                "before.snap",
-                "--confirm",
-                "127.0.0.1",
-                "auth/approle/role/mailer",
-                "sys/policies/acl/app-mail");
-    try (PrintWriter input = new PrintWriter(recovery.process().outputWriter(), true)) {
-      vault.keys().forEach(input::println);
-      recovery.awaitOutput("[y/N]");
-      // The second one starts only when the first has ended.
-      for (int i = 0; i < 2; i++) {
+  @Tag("openbao-only")
+  void wholeNeedsThePathOfAnEngine() {
+    assertThat(run("recover", "--snapshot", "before.snap", "--whole", "kv1/app/").err())
+        .contains("--whole needs");
+  }
+
+  /** An engine and some items are deleted after the recovery, and one run brings them back. */
+  @Nested
+  final class SecondAccident {
+    private static Result result;
+    private static int tidyings;
+
+    @BeforeAll
+    static void deleteAndRecover() {
+      vault.delete(
+          "sys/mounts/kv1",
+          "auth/userpass/users/ivan",
+          "auth/approle/role/mailer",
+          "sys/policies/acl/app-mail");
+      TestCommandLine cli = new TestCommandLine(vault.variables());
+      cli.when("[y/N]", SecondAccident::tidy);
+      result =
+          vault.recover(
+              cli,
+              folder.resolve("before.snap").toString(),
+              "--whole",
+              "kv1/app/db",
+              "kv1/",
+              "auth/userpass/users/ivan",
+              "auth/approle/role/mailer",
+              "sys/policies/acl/app-mail");
+      assertThat(result.exitCode()).as(result.err()).isZero();
+    }
+
+    /** The second tidying starts only when the first has ended. */
+    private static void tidy() {
+      for (; tidyings < 2; tidyings++) {
         Waiting.until(
             "the start of a tidying",
             Duration.ofSeconds(30),
             () -> admin.post("auth/approle/tidy/secret-id").body().toString().contains("started"));
       }
-      input.println("yes");
     }
-    Result result = recovery.await();
 
-    assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(logsIn(admin, "mailer", 0)).isTrue();
+    /** A deleted role leaves its accessors behind, and the server deletes them once a minute. */
+    @Test
+    void leftoversThatVanishAfterThePlanComeBackToo() {
+      assertThat(tidyings).isEqualTo(2);
+      assertThat(logsIn(admin, "mailer", 0)).isTrue();
+    }
+
+    @Test
+    void wholeEngineAndSingleItemsShareOnePause() {
+      assertThat(result.out())
+          .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
+          .contains(
+              "Recovered kv1/.",
+              "Recovered auth/userpass/users/ivan.",
+              "Recovered sys/policies/acl/app-mail.");
+    }
   }
 
   @Test
-  void wholeEngineAndSingleItemsShareOnePause() {
-    admin.delete("sys/mounts/kv1");
-    admin.delete("auth/userpass/users/ivan");
-    admin.delete("sys/policies/acl/app-mail");
-    assertThat(run("recover", "--snapshot", "before.snap", "--whole", "kv1/app/").err())
-        .contains("--whole needs");
-
-    Result result =
-        run(
-            "recover",
-            "--snapshot",
-            "before.snap",
-            "--confirm",
-            "127.0.0.1",
-            "--whole",
-            "kv1/app/db",
-            "kv1/",
-            "auth/userpass/users/ivan",
-            "sys/policies/acl/app-mail");
-
-    assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(result.out())
-        .containsOnlyOnce(StageTexts.stage(Stage.PAUSING))
-        .contains(
-            "Recovered kv1/.",
-            "Recovered auth/userpass/users/ivan.",
-            "Recovered sys/policies/acl/app-mail.");
-  }
-
-  @Test
-  void itemsThatNoLongerFitAreRefusedBeforeTheQuestion() {
+  void roleWhoseRoleIdIsTakenIsRefusedBeforeTheQuestion() {
     admin.post("auth/approle/role/lost", Json.of("role_id", "taken"));
-    new BaoSetup(admin).enableAuth("userpass", "guests");
-    admin.post("auth/guests/users/pat", Json.of("password", "secret"));
-    admin.snapshot(folder.resolve("fitting.snap"));
+    String snapshot = vault.snapshot();
     admin.delete("auth/approle/role/lost");
     admin.post("auth/approle/role/taker", Json.of("role_id", "taken"));
+
+    assertRefused(snapshot, "auth/approle/role/lost", "Another role has its role ID");
+  }
+
+  @Test
+  void userOfAMethodThatWasEnabledAgainIsRefusedBeforeTheQuestion() {
+    new BaoSetup(admin).enableAuth("userpass", "guests");
+    admin.post("auth/guests/users/pat", Json.of("password", "secret"));
+    String snapshot = vault.snapshot();
     admin.delete("sys/auth/guests");
     new BaoSetup(admin).enableAuth("userpass", "guests");
 
-    Result result =
-        run(
-            "recover",
-            "--snapshot",
-            "fitting.snap",
-            "auth/approle/role/lost",
-            "auth/guests/users/pat");
+    assertRefused(snapshot, "auth/guests/users/pat", "recover --whole auth/guests/");
+  }
+
+  private static void assertRefused(String snapshot, String path, String reason) {
+    Result result = run("recover", "--snapshot", snapshot, path);
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(result.err())
-        .contains("Another role has its role ID", "recover --whole auth/guests/");
+    assertThat(result.err()).contains(reason);
     assertThat(result.out()).contains("Nothing was changed.");
   }
 

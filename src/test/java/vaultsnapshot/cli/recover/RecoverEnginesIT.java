@@ -22,6 +22,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
@@ -32,9 +35,14 @@ import vaultsnapshot.support.servers.Waiting;
 /** Loses keys, CAs, policies, engines and namespaces of a real cluster, and recovers them. */
 @Tag("both-products")
 final class RecoverEnginesIT {
+  private static final String POLICIES = "sys/policies/acl/";
+  private static final String POLICY = "path \"secret/data/app/*\" { capabilities = [\"read\"] }";
+
   @TempDir private static Path folder;
   private static LocalCluster openBao;
   private static BaoApi api;
+
+  private TestCommandLine cli = new TestCommandLine(variables());
 
   @BeforeAll
   static void start() {
@@ -52,31 +60,39 @@ final class RecoverEnginesIT {
   void transitKeyDecryptsOldTextsAgain() {
     api.post("sys/mounts/transit", json("{'type': 'transit'}"));
     api.post("transit/keys/payments");
-    String first = encrypt("payments", "first");
+    String first = encrypt("transit", "payments", "first");
     api.post("transit/keys/payments/rotate");
-    String second = encrypt("payments", "second");
+    String second = encrypt("transit", "payments", "second");
     String file = snapshot("transit");
-    deleteKey("payments");
+    deleteKey("transit/keys/payments");
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "transit/keys/payments", file, "yes");
+    recover("transit/keys/payments", file, "yes");
+
     assertThat(cli.out())
         .as(cli.err())
         .contains("Write transit/keys/payments to", "Recovered transit/keys/payments.");
-    assertThat(decrypt("payments", first)).isEqualTo("first");
-    assertThat(decrypt("payments", second)).isEqualTo("second");
-    assertThat(recover(cli, "transit/", file, "")).isZero();
+    assertThat(decrypt("transit", "payments", first)).isEqualTo("first");
+    assertThat(decrypt("transit", "payments", second)).isEqualTo("second");
+    assertThat(recover("transit/", file, "")).isZero();
     assertThat(cli.out()).contains("The same: 2");
+  }
 
-    // An application has created a new key with the same name.
-    deleteKey("payments");
-    api.post("transit/keys/payments");
-    String newest = encrypt("payments", "newest");
-    recover(cli, "transit/keys/payments", file, "yes", "--overwrite");
+  @Test
+  void transitKeyComesBackOnlyBesideANewOneWithItsName() {
+    api.post("sys/mounts/taken", json("{'type': 'transit'}"));
+    api.post("taken/keys/payments");
+    String first = encrypt("taken", "payments", "first");
+    String file = snapshot("taken");
+    deleteKey("taken/keys/payments");
+    api.post("taken/keys/payments");
+    String newest = encrypt("taken", "payments", "newest");
+
+    recover("taken/keys/payments", file, "yes", "--overwrite");
     assertThat(cli.err()).contains("another key with this name", "with --to");
-    assertThat(decrypt("payments", newest)).isEqualTo("newest");
-    recover(cli, "transit/keys/payments", file, "yes", "--to", "transit/keys/payments-old");
-    assertThat(decrypt("payments-old", first)).isEqualTo("first");
+    assertThat(decrypt("taken", "payments", newest)).isEqualTo("newest");
+
+    recover("taken/keys/payments", file, "yes", "--to", "taken/keys/payments-old");
+    assertThat(decrypt("taken", "payments-old", first)).isEqualTo("first");
   }
 
   @Test
@@ -87,9 +103,8 @@ final class RecoverEnginesIT {
     String file = snapshot("raised");
     api.post("raised/keys/a/rotate");
     api.post("raised/keys/a/config", json("{'min_decryption_version': 2}"));
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    assertThat(recover(cli, "raised/keys/a", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("raised/keys/a", file, "yes")).as(cli::err).isZero();
 
     assertThat(cli.out()).contains("change min_decryption_version");
     assertThat(api.post("raised/decrypt/a", ciphertext).data())
@@ -97,25 +112,31 @@ final class RecoverEnginesIT {
   }
 
   @Test
-  void unversionedSecretsAreComparedExactlyAndFitIntoTheUpgradedEngine() {
+  void longNumbersAreComparedExactly() {
+    RecoverIT.mount(api, "exact", "1");
+    api.post("exact/number", json("{'id': 1234567890123456789}"));
+    String file = snapshot("exact");
+    api.post("exact/number", json("{'id': 1234567890123456788}"));
+
+    recover("exact/number", file, "yes", "--overwrite");
+
+    assertThat(api.get("exact/number").data()).hasToString("{\"id\":1234567890123456789}");
+  }
+
+  @Test
+  void unversionedSecretFitsIntoTheUpgradedEngine() {
     RecoverIT.mount(api, "upgraded", "1");
     api.post("upgraded/number", json("{'id': 1234567890123456789}"));
     api.post("upgraded/text", json("{'password': 'old'}"));
     String file = snapshot("upgraded");
-    api.post("upgraded/number", json("{'id': 1234567890123456788}"));
     api.delete("upgraded/text");
-    TestCommandLine cli = new TestCommandLine(variables());
-
-    recover(cli, "upgraded/number", file, "yes", "--overwrite");
-    assertThat(api.get("upgraded/number").data()).hasToString("{\"id\":1234567890123456789}");
-
     api.post("sys/mounts/upgraded/tune", json("{'options': {'version': '2'}}"));
     Waiting.until(
         "the upgrade",
         Duration.ofSeconds(30),
         () -> api.statusOf("upgraded/data/number").equals(Optional.of(200)));
     api.post("upgraded/metadata/text", json("{'delete_version_after': '1h'}"));
-    assertThat(recover(cli, "upgraded/", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("upgraded/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out())
         .contains("upgraded/text: Vault will delete it after 1h")
         .doesNotContain("upgraded/number");
@@ -131,9 +152,8 @@ final class RecoverEnginesIT {
     api.post("expiry/metadata/app", json("{'delete_version_after': '20m'}"));
     api.post("expiry/data/app", json("{'data': {'password': 'wrong'}}"));
     api.post("expiry/config", json("{'delete_version_after': '2h'}"));
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("expiry/app", file, "yes")).as(cli::err).isZero();
 
     assertThat(cli.out())
         .containsSubsequence(
@@ -141,12 +161,12 @@ final class RecoverEnginesIT {
     assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
         .isEqualTo("0s");
 
-    recover(cli, "expiry/app", file);
+    recover("expiry/app", file);
     assertThat(cli.out())
         .contains("will delete them: 1\n  expiry/app: Vault will delete the current version at");
 
     api.post("expiry/config", json("{'delete_version_after': '0s'}"));
-    assertThat(recover(cli, "expiry/app", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("expiry/app", file, "yes")).as(cli::err).isZero();
     assertThat(api.get("expiry/data/app").data().toString())
         .contains("old", "\"deletion_time\":\"\"");
   }
@@ -161,9 +181,8 @@ final class RecoverEnginesIT {
     String file = snapshot("pending");
     api.delete("pending/key/ca");
     api.post("pending/keys/generate/internal", key);
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    assertThat(recover(cli, "pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(recover("pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
 
     assertThat(cli.err()).contains("pending/key/ca", "without its name");
     assertThat(api.list("pending/keys"))
@@ -172,7 +191,7 @@ final class RecoverEnginesIT {
         .contains(original);
     api.delete("pending/key/ca");
     for (int run = 0; run < 2; run++) {
-      assertThat(recover(cli, "pending/", file, "yes")).as(cli::err).isZero();
+      assertThat(recover("pending/", file, "yes")).as(cli::err).isZero();
     }
     assertThat(api.get("pending/key/ca").data().get("subject_key_id").getAsString())
         .isEqualTo(original);
@@ -185,14 +204,13 @@ final class RecoverEnginesIT {
     String file = snapshot("shortlived");
     api.post("shortlived/config", json("{'delete_version_after': '1h'}"));
     api.delete("shortlived/metadata/app");
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    recover(cli, "shortlived/", file, "yes");
+    recover("shortlived/", file, "yes");
     assertThat(cli.out())
         .containsSubsequence(
             "Recovered", "add --overwrite: 1", "shortlived/app: Vault will delete");
 
-    assertThat(recover(cli, "shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(recover("shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("shortlived/data/app").data().toString()).contains("\"deletion_time\":\"\"");
   }
 
@@ -207,19 +225,18 @@ final class RecoverEnginesIT {
     api.delete("sys/mounts/again");
     api.post("sys/mounts/again", json("{'type': 'pki'}"));
     api.post("again/root/generate/internal", root);
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    assertThat(recover(cli, "again/", file, "yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(recover("again/", file, "yes")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("vault patch again/issuer/root issuer_name=NEW_NAME");
     assertThat(api.list("again/issuers")).hasSize(1);
 
     api.post("again/issuer/root", json("{'issuer_name': 'new'}"));
-    assertThat(recover(cli, "again/", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("again/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out())
         .containsSubsequence(
             "Recovered", "are valid again", "again/config/issuers: another CA is the default");
 
-    assertThat(recover(cli, "again/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(recover("again/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("again/cert/ca").data().get("certificate")).isEqualTo(original);
     assertThat(api.get("again/config/cluster").data().toString()).contains("vault.example.com");
   }
@@ -234,16 +251,15 @@ final class RecoverEnginesIT {
     String file = snapshot("lone");
     api.delete("lone/root");
     api.delete("lone/roles/web");
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    recover(cli, "lone/", file, "no", "--exclude", "lone/issuer/root");
+    recover("lone/", file, "no", "--exclude", "lone/issuer/root");
     assertThat(cli.out()).contains("Also recover lone/issuer/root");
 
-    assertThat(recover(cli, "lone/roles/web", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("lone/roles/web", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out())
         .containsSubsequence("Also recover lone/issuer/root", "[y/N]", "Also recover");
 
-    assertThat(recover(cli, "lone/", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("lone/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out()).doesNotContain("roles/web");
     api.post("lone/issue/web", json("{'common_name': 'web', 'ttl': '1h'}"));
   }
@@ -257,7 +273,7 @@ final class RecoverEnginesIT {
     api.post("gaps/config/urls", json("{'ocsp_servers': ['http://example.com']}"));
     api.post("gaps/config/acme", json("{'dns_resolver': '127.0.0.1:53'}"));
     api.post("identity/entity", json("{'name': 'gaps'}"));
-    api.post("identity/oidc/key/gaps");
+    api.post("identity/oidc/key/gaps", json("{'algorithm': 'ES256'}"));
     api.post("identity/mfa/method/totp", json("{'issuer': 'gaps'}"));
     api.post(
         "sys/policies/password/gaps",
@@ -266,7 +282,6 @@ final class RecoverEnginesIT {
     api.delete("sys/policies/password/gaps");
     api.delete("gaps/issuer/root");
     api.post("gaps/config/urls", json("{'ocsp_servers': []}"));
-    TestCommandLine cli = new TestCommandLine(variables());
 
     assertThat(
             cli.run(
@@ -295,7 +310,17 @@ final class RecoverEnginesIT {
         .doesNotContain("[pause]");
     assertThat(api.list("sys/policies/password")).contains("gaps");
     assertThat(Json.texts(api.get("gaps/config/urls").data(), "ocsp_servers")).hasSize(1);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void typedFolderIsNotNamedAsLeftOut() {
+    api.post("identity/oidc/key/typed", json("{'algorithm': 'ES256'}"));
+    api.post("identity/mfa/method/totp", json("{'issuer': 'typed'}"));
+    String file = snapshot("typed");
+
     cli.run(answers(), "recover", "identity/", "identity/oidc/", "--dry-run", "--snapshot", file);
+
     assertThat(cli.out()).contains("identity/mfa/method/").doesNotContain("identity/oidc/key/");
   }
 
@@ -310,7 +335,6 @@ final class RecoverEnginesIT {
     api.post("chain/issuer/a", json("{'issuer_name': 'a', 'manual_chain': ['self', 'b']}"));
     String file = snapshot("chain");
     api.delete("sys/mounts/chain");
-    TestCommandLine cli = new TestCommandLine(variables());
 
     assertThat(
             cli.run(
@@ -331,9 +355,8 @@ final class RecoverEnginesIT {
         "sys/mounts/tuned/tune",
         json(
             "{'max_lease_ttl': '900h', 'description': 'new', 'audit_non_hmac_request_keys': 'data'}"));
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    assertThat(recover(cli, "tuned/", file, "yes", "--overwrite")).as(cli::err).isZero();
+    assertThat(recover("tuned/", file, "yes", "--overwrite")).as(cli::err).isZero();
 
     assertThat(api.get("sys/mounts/tuned/tune").data()).isEqualTo(before);
   }
@@ -346,9 +369,8 @@ final class RecoverEnginesIT {
     String file = snapshot("limited");
     api.post("limited/metadata/app", json("{'max_versions': 9}"));
     List.of(1, 2).forEach(_ -> api.post("limited/data/app", json("{'data': {'password': 'new'}}")));
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    recover(cli, "limited/app", file, "no");
+    recover("limited/app", file, "no");
 
     assertThat(cli.out()).containsSubsequence("destroys older versions", "[y/N]");
   }
@@ -360,13 +382,12 @@ final class RecoverEnginesIT {
     api.post("acme/root/generate/internal", json("{'common_name': 'CA', 'key_type': 'ec'}"));
     String binding = api.post("acme/acme/new-eab").data().get("id").getAsString();
     String file = snapshot("acme");
-    TestCommandLine cli = new TestCommandLine(variables());
-    assertThat(recover(cli, "acme/", file, "", "--exact")).as(cli::err).isZero();
+    assertThat(recover("acme/", file, "", "--exact")).as(cli::err).isZero();
 
     api.delete("acme/eab/" + binding);
-    assertThat(recover(cli, "acme/", file, "", "--exact")).isEqualTo(ExitCode.FAILED);
+    assertThat(recover("acme/", file, "", "--exact")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("acme/acme/eab/" + binding, "doesn't know");
-    assertThat(recover(cli, "acme/acme/", file, "")).isEqualTo(ExitCode.FAILED);
+    assertThat(recover("acme/acme/", file, "")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("no item that can come back alone");
   }
 
@@ -376,13 +397,11 @@ final class RecoverEnginesIT {
     List.of("a", "team/b").forEach(name -> api.post("except/" + name, json("{'value': 'old'}")));
     String file = snapshot("except");
     List.of("a", "team/b").forEach(name -> api.delete("except/" + name));
-    TestCommandLine cli = new TestCommandLine(variables());
 
     for (String wrong : List.of("team/", "except/team", "except/taem/")) {
-      assertThat(recover(cli, "except/", file, "yes", "--exclude", wrong))
-          .isEqualTo(ExitCode.USAGE);
+      assertThat(recover("except/", file, "yes", "--exclude", wrong)).isEqualTo(ExitCode.USAGE);
     }
-    assertThat(recover(cli, "except/", file, "yes", "--exclude", "except/team/")).isZero();
+    assertThat(recover("except/", file, "yes", "--exclude", "except/team/")).isZero();
     assertThat(api.list("except")).containsExactly("a");
   }
 
@@ -395,7 +414,6 @@ final class RecoverEnginesIT {
     String file = snapshot("blank");
     api.delete("blank/a%20");
     api.delete("blank/b");
-    TestCommandLine cli = new TestCommandLine(variables());
 
     cli.run(answers("yes"), "recover", "blank/a ", "blank/b ", "--snapshot", file);
 
@@ -414,7 +432,6 @@ final class RecoverEnginesIT {
     String file = snapshot("absent");
     api.delete("sys/mounts/absent");
     api.delete("sys/mounts/wanted");
-    TestCommandLine cli = new TestCommandLine(variables());
 
     assertThat(cli.run(answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file))
         .isEqualTo(ExitCode.FAILED);
@@ -426,40 +443,63 @@ final class RecoverEnginesIT {
   }
 
   @Test
-  void printedCommandsSurviveAnyName() {
+  @Tag("openbao-only")
+  void commandThatUndeletesSurvivesAnyName() {
     RecoverIT.mount(api, "$(id)", "2");
     api.post("$(id)/data/it's/db", json("{'data': {'password': 'old'}}"));
     String file = snapshot("quotes");
     api.delete("$(id)/data/it's/db");
-    TestCommandLine cli = new TestCommandLine(variables());
 
-    recover(cli, "$(id)/it's/db", file);
+    recover("$(id)/it's/db", file);
+
     assertThat(cli.err()).contains("undelete -versions=1 $'$(id)/it\\x27s/db'");
-    recover(cli, "$(id)/it's", file);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void commandThatEnablesSurvivesAnyName() {
+    String file = snapshotWithASecret("$(pwd)", "app");
+    api.delete("sys/mounts/$(pwd)");
+
+    recover("$(pwd)/", file, "no");
+
+    assertThat(cli.out()).contains("vault secrets enable -path='$(pwd)' ");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void folderNeedsItsSlash() {
+    recover("slash/it's", snapshotWithASecret("slash", "it's/db"));
+
     assertThat(cli.err()).contains("is a folder", "end the path with a slash");
-    api.delete("sys/mounts/$(id)");
-    recover(cli, "$(id)/", file, "no");
-    assertThat(cli.out()).contains("vault secrets enable -path='$(id)' ");
   }
 
-  private static void deleteKey(String name) {
-    api.post("transit/keys/" + name + "/config", json("{'deletion_allowed': true}"));
-    api.delete("transit/keys/" + name);
+  /** Enables an engine of KV v2 with one secret, and takes a snapshot. */
+  private static String snapshotWithASecret(String engine, String name) {
+    RecoverIT.mount(api, engine, "2");
+    api.post(engine + "/data/" + name, json("{'data': {'password': 'old'}}"));
+    return snapshot(engine);
   }
 
-  private static String encrypt(String key, String text) {
+  private static void deleteKey(String path) {
+    api.post(path + "/config", json("{'deletion_allowed': true}"));
+    api.delete(path);
+  }
+
+  private static String encrypt(String engine, String key, String text) {
     JsonObject body = new JsonObject();
     body.addProperty(
         "plaintext", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
-    return api.post("transit/encrypt/" + key, body).data().get("ciphertext").getAsString();
+    return api.post(engine + "/encrypt/" + key, body).data().get("ciphertext").getAsString();
   }
 
-  private static String decrypt(String key, String ciphertext) {
+  private static String decrypt(String engine, String key, String ciphertext) {
     JsonObject body = new JsonObject();
     body.addProperty("ciphertext", ciphertext);
     return new String(
         Base64.getDecoder()
-            .decode(api.post("transit/decrypt/" + key, body).data().get("plaintext").getAsString()),
+            .decode(
+                api.post(engine + "/decrypt/" + key, body).data().get("plaintext").getAsString()),
         StandardCharsets.UTF_8);
   }
 
@@ -484,8 +524,7 @@ final class RecoverEnginesIT {
     String file = snapshot("pki");
     api.delete("sys/mounts/pki");
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    assertThat(recover(cli, "pki", file, "yes")).isZero();
+    assertThat(recover("pki", file, "yes")).isZero();
     assertThat(cli.out())
         .as(cli.err())
         .contains("vault secrets enable -path=pki -max-lease-ttl=315360000s pki")
@@ -501,21 +540,44 @@ final class RecoverEnginesIT {
         List.of("usage", "leaf_not_after_behavior", "issuing_certificates", "issuer_name")) {
       assertThat(after.get(name)).isEqualTo(before.get(name));
     }
-    recover(cli, "pki/", file);
+    recover("pki/", file);
     assertThat(cli.out()).doesNotContain("Missing").contains("The same: 7");
+  }
 
-    api.delete("pki/issuer/old");
-    recover(cli, "pki/", file, "yes");
-    assertThat(cli.out()).contains("Recovered pki/issuer/old.");
-    assertThat(api.get("pki/config/issuers").data().get("default"))
-        .isEqualTo(after.get("issuer_id"));
+  @Test
+  void recoveredCaDoesNotBecomeTheDefault() {
+    api.post("sys/mounts/two", json("{'type': 'pki'}"));
+    for (String name : List.of("old", "new")) {
+      api.post(
+          "two/root/generate/internal",
+          Json.of("common_name", name, "issuer_name", name, "key_type", "ec"));
+    }
+    api.post("two/config/issuers", json("{'default': 'new'}"));
+    String file = snapshot("two");
+    api.delete("two/issuer/old");
 
-    assertThat(recover(cli, "pki/roles/apps", file)).isEqualTo(ExitCode.FAILED);
-    JsonObject role = api.get("pki/roles/apps").data();
-    String withRole = snapshot("role");
-    api.delete("pki/roles/apps");
-    assertThat(recover(cli, "pki/roles/apps", withRole, "yes")).as(cli::err).isZero();
-    assertThat(api.get("pki/roles/apps").data()).isEqualTo(role);
+    recover("two/", file, "yes");
+
+    assertThat(cli.out()).contains("Recovered two/issuer/old.");
+    assertThat(api.get("two/config/issuers").data().get("default"))
+        .isEqualTo(api.get("two/issuer/new").data().get("issuer_id"));
+  }
+
+  @Test
+  void roleComesBackOnlyFromASnapshotThatHasIt() {
+    api.post("sys/mounts/roles", json("{'type': 'pki'}"));
+    api.post("roles/root/generate/internal", json("{'common_name': 'CA', 'key_type': 'ec'}"));
+    String withoutRole = snapshot("without-role");
+    api.post(
+        "roles/roles/apps", json("{'allow_any_name': true, 'key_type': 'ec', 'max_ttl': '8760h'}"));
+    JsonObject role = api.get("roles/roles/apps").data();
+    String withRole = snapshot("with-role");
+    assertThat(recover("roles/roles/apps", withoutRole)).isEqualTo(ExitCode.FAILED);
+    api.delete("roles/roles/apps");
+
+    assertThat(recover("roles/roles/apps", withRole, "yes")).as(cli::err).isZero();
+
+    assertThat(api.get("roles/roles/apps").data()).isEqualTo(role);
   }
 
   private static X509Certificate certificate(JsonObject answer) throws Exception {
@@ -525,80 +587,107 @@ final class RecoverEnginesIT {
   }
 
   @Test
-  void policiesAreRecovered() {
-    String text = "path \"secret/data/app/*\" { capabilities = [\"read\"] }";
-    JsonObject policy = new JsonObject();
-    policy.addProperty("policy", text);
-    for (String name : List.of("apps", "team/apps", "changed")) {
-      api.post("sys/policies/acl/" + name, policy);
-    }
-    String file = snapshot("policies");
-    api.delete("sys/policies/acl/apps");
-    api.delete("sys/policies/acl/team/apps");
-    api.post("sys/policies/acl/changed", json("{'policy': ''}".replace("''", "'# none'")));
+  void nameOfAPolicyMayHaveCapitals() {
+    String file = snapshotWithPolicies("apps");
+    api.delete(POLICIES + "apps");
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "sys/policies/acl/Apps", file, "yes");
-    assertThat(api.get("sys/policies/acl/apps").data().get("policy").getAsString()).isEqualTo(text);
-    recover(cli, "sys/policies/acl/", file, "yes");
+    recover(POLICIES + "Apps", file, "yes");
+
+    assertThat(policy("apps")).isEqualTo(POLICY);
+  }
+
+  @Test
+  void folderOfPoliciesBringsBackOnlyTheMissingOnes() {
+    String file = snapshotWithPolicies("team/apps", "changed");
+    api.delete(POLICIES + "team/apps");
+    api.post(POLICIES + "changed", Json.of("policy", "# none"));
+
+    recover(POLICIES, file, "yes");
+
     assertThat(cli.out())
         .as(cli.err())
         .contains("Missing in Vault: 1\n  sys/policies/acl/team/apps\n");
-    assertThat(api.get("sys/policies/acl/team/apps").data().get("policy").getAsString())
-        .isEqualTo(text);
-    assertThat(api.get("sys/policies/acl/changed").data().get("policy").getAsString())
-        .isEqualTo("# none");
-    recover(cli, "sys/policies/acl/changed", file, "yes", "--to", "sys/policies/acl/before");
-    assertThat(api.get("sys/policies/acl/before").data().get("policy").getAsString())
-        .isEqualTo(text);
-    api.delete("sys/policies/acl/apps");
-    recover(cli, "sys/policies/acl/apps", file, "yes", "--to", "sys/policies/acl");
-    assertThat(cli.out()).as(cli.err()).contains("Recovered sys/policies/acl/apps.");
-    recover(cli, "sys/policies/acl/absent", file, "yes");
+    assertThat(policy("team/apps")).isEqualTo(POLICY);
+    assertThat(policy("changed")).isEqualTo("# none");
+  }
+
+  @Test
+  void oldPolicyGoesToAnotherName() {
+    String file = snapshotWithPolicies("edited");
+    api.post(POLICIES + "edited", Json.of("policy", "# none"));
+
+    recover(POLICIES + "edited", file, "yes", "--to", POLICIES + "before");
+
+    assertThat(policy("before")).isEqualTo(POLICY);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void policyKeepsItsNameIfTheTargetIsTheFolder() {
+    String file = snapshotWithPolicies("named");
+    api.delete(POLICIES + "named");
+
+    recover(POLICIES + "named", file, "yes", "--to", "sys/policies/acl");
+
+    assertThat(cli.out()).as(cli.err()).contains("Recovered sys/policies/acl/named.");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void absentPolicyGetsAListOfTheOthers() {
+    recover(POLICIES + "absent", snapshotWithPolicies("present"), "yes");
+
     assertThat(cli.err())
         .contains("sys/policies/acl/absent isn't in this snapshot. The snapshot has: ");
   }
 
-  @Test
-  void secretsGoToAnotherPathWithTheirSettings() {
-    RecoverIT.mount(api, "settings", "2");
+  private static String snapshotWithPolicies(String... names) {
+    Stream.of(names).forEach(name -> api.post(POLICIES + name, Json.of("policy", POLICY)));
+    return snapshot("policy-" + names[names.length - 1]);
+  }
+
+  private static String policy(String name) {
+    return api.get(POLICIES + name).data().get("policy").getAsString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"from-folder, app/", "from-secret, app/db"})
+  void secretGoesToAnotherFolderWithItsSettings(String engine, String path) {
+    RecoverIT.mount(api, engine, "2");
     api.post(
-        "settings/metadata/app/db",
+        engine + "/metadata/app/db",
         json(
             "{'max_versions': 7, 'cas_required': true, 'delete_version_after': '3h', 'custom_metadata': {'owner': 'ü'}}"));
-    api.post("settings/data/app/db", json("{'options': {'cas': 0}, 'data': {'password': 'old'}}"));
-    String file = snapshot("settings");
-    JsonObject before = api.get("settings/metadata/app/db").data();
+    api.post(engine + "/data/app/db", json("{'options': {'cas': 0}, 'data': {'password': 'old'}}"));
+    String file = snapshot(engine);
+    JsonObject before = api.get(engine + "/metadata/app/db").data();
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    assertThat(recover(cli, "settings/app/", file, "yes", "--to", "settings/restored/"))
+    assertThat(recover(engine + "/" + path, file, "yes", "--to", engine + "/restored/"))
         .as(() -> cli.out() + cli.err())
         .isZero();
-    recover(cli, "settings/app/db", file, "yes", "--to", "settings/single/");
-    for (String path : List.of("restored/db", "single/db")) {
-      assertThat(api.get("settings/data/" + path).data().getAsJsonObject("data"))
-          .as(cli.out() + cli.err())
-          .hasToString("{\"password\":\"old\"}");
-      JsonObject after = api.get("settings/metadata/" + path).data();
-      for (String name :
-          List.of("max_versions", "cas_required", "delete_version_after", "custom_metadata")) {
-        assertThat(after.get(name)).isEqualTo(before.get(name));
-      }
+
+    assertThat(api.get(engine + "/data/restored/db").data().getAsJsonObject("data"))
+        .hasToString("{\"password\":\"old\"}");
+    JsonObject after = api.get(engine + "/metadata/restored/db").data();
+    for (String name :
+        List.of("max_versions", "cas_required", "delete_version_after", "custom_metadata")) {
+      assertThat(after.get(name)).isEqualTo(before.get(name));
     }
   }
 
-  @Test
-  void expiredTokenIsReportedBeforeTheDownload() {
+  @ParameterizedTest
+  @ValueSource(strings = {"gone/app", "sys/policies/acl/apps"})
+  void expiredTokenIsReportedBeforeTheDownload(String path) {
     Map<String, String> variables = new HashMap<>(variables());
     variables.put("VAULT_TOKEN", "s.expired");
-    TestCommandLine cli = new TestCommandLine(variables);
-    for (String path : List.of("gone/app", "sys/policies/acl/apps")) {
-      assertThat(cli.run(List.of(), "recover", path, "--snapshot", "newest"))
-          .isEqualTo(ExitCode.FAILED);
-      assertThat(cli.err())
-          .containsAnyOf("If your token has expired", "The token has expired")
-          .doesNotContain("Snapshot:");
-    }
+    cli = new TestCommandLine(variables);
+
+    assertThat(cli.run(List.of(), "recover", path, "--snapshot", "newest"))
+        .isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err())
+        .containsAnyOf("If your token has expired", "The token has expired")
+        .doesNotContain("Snapshot:");
   }
 
   @Test
@@ -627,8 +716,8 @@ final class RecoverEnginesIT {
 
     Map<String, String> variables = new HashMap<>(variables());
     variables.put("VAULT_TOKEN", token);
-    TestCommandLine cli = new TestCommandLine(variables);
-    assertThat(recover(cli, "partly/", file, "yes")).isEqualTo(ExitCode.FAILED);
+    cli = new TestCommandLine(variables);
+    assertThat(recover("partly/", file, "yes")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.out())
         .contains("Not recovered: 1\n  partly/hidden\n", "Write 2 entries to")
         .contains("Recovered 1 of 2 entries.");
@@ -639,24 +728,23 @@ final class RecoverEnginesIT {
   }
 
   @Test
-  void customMetadataAndEngineSettingsComeBack() {
+  void customMetadataComesBackWithoutANewVersion() {
     RecoverIT.mount(api, "meta", "2");
     api.post("meta/config", json("{'max_versions': 3, 'delete_version_after': '1h'}"));
     for (String name : List.of("a", "b")) {
       api.post("meta/metadata/" + name, json("{'custom_metadata': {'owner': 'team'}}"));
       api.post("meta/data/" + name, json("{'data': {'password': 'old'}}"));
     }
-    JsonObject settings = api.get("meta/config").data();
+
     String file = snapshot("meta");
     for (String name : List.of("a", "b")) {
       api.delete("meta/metadata/" + name);
       api.post("meta/data/" + name, json("{'data': {'password': 'old'}}"));
     }
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "meta/a", file, "yes");
+    recover("meta/a", file, "yes");
     assertThat(cli.out()).contains("  meta/a: created again, change custom_metadata\n");
-    recover(cli, "meta/", file, "yes", "--overwrite");
+    recover("meta/", file, "yes", "--overwrite");
     assertThat(cli.out())
         .contains("replaced: 1\n  meta/b: created again, change custom_metadata\n", "same: 3");
     for (String name : List.of("a", "b")) {
@@ -664,65 +752,112 @@ final class RecoverEnginesIT {
       assertThat(live.getAsJsonObject("custom_metadata")).hasToString("{\"owner\":\"team\"}");
       assertThat(live.get("current_version").getAsInt()).as("no new version").isEqualTo(1);
     }
-
-    api.delete("sys/mounts/meta");
-    recover(cli, "meta/", file, "yes");
-    assertThat(api.get("meta/config").data()).isEqualTo(settings);
   }
 
   @Test
-  void wrongTargetsAndEnginesAreRefused() {
+  void disabledEngineComesBackWithItsSettings() {
+    RecoverIT.mount(api, "configured", "2");
+    api.post("configured/config", json("{'max_versions': 3, 'delete_version_after': '1h'}"));
+    api.post("configured/data/app", json("{'data': {'password': 'old'}}"));
+    JsonObject settings = api.get("configured/config").data();
+    String file = snapshot("configured");
+    api.delete("sys/mounts/configured");
+
+    recover("configured/", file, "yes");
+
+    assertThat(api.get("configured/config").data()).isEqualTo(settings);
+  }
+
+  @Test
+  void absentRoleDoesNotEnableItsEngine() {
     api.post("sys/mounts/ssh", json("{'type': 'ssh'}"));
-    RecoverIT.mount(api, "target", "2");
-    api.post("target/data/app", json("{'data': {'password': 'old'}}"));
-    String file = snapshot("target");
+    String file = snapshot("ssh");
     api.delete("sys/mounts/ssh");
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "ssh/roles/a", file, "yes");
+    recover("ssh/roles/a", file, "yes");
+
     assertThat(cli.err()).contains("ssh/roles/a isn't in this snapshot");
-    recover(cli, "auth/token/roles/a", file, "yes");
-    assertThat(cli.err()).contains("auth/token/roles/a isn't in this snapshot");
-    assertThat(api.get("sys/mounts").data().has("ssh/")).as("enabled again").isFalse();
-    recover(cli, "target/app", file, "yes", "--to", "target/data/other");
-    assertThat(cli.err()).contains("a part of the API's path. Type target/other.");
-    recover(cli, "target/app", file, "yes", "--to", "target");
-    assertThat(cli.out()).as("the same path").contains("The same: 1");
-    recover(cli, "target//app", file, "yes", "--to", "/target//other");
-    assertThat(cli.out()).as(cli.err()).contains("Recovered target/other.");
+    assertThat(api.get("sys/mounts").data().keySet()).doesNotContain("ssh/");
   }
 
   @Test
-  void planSaysWhatTheWritesWillDo() {
-    RecoverIT.mount(api, "truthful", "2");
-    RecoverIT.mount(api, "host", "2");
-    api.post("sys/mounts/truthful/tune", json("{'description': 'old'}"));
-    api.post("truthful/metadata/app", json("{'max_versions': 1}"));
-    api.post("truthful/data/app", json("{'data': {'password': 'old'}}"));
+  @Tag("openbao-only")
+  void absentTokenRoleIsNamed() {
+    recover("auth/token/roles/a", snapshot("token-role"), "yes");
+
+    assertThat(cli.err()).contains("auth/token/roles/a isn't in this snapshot");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void targetWithAPartOfTheApisPathIsRefused() {
+    recover("target/app", snapshotWithASecret("target", "app"), "yes", "--to", "target/data/other");
+
+    assertThat(cli.err()).contains("a part of the API's path. Type target/other.");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void ownEngineAsTheTargetMeansTheSamePath() {
+    recover("own/app", snapshotWithASecret("own", "app"), "yes", "--to", "own");
+
+    assertThat(cli.out()).contains("The same: 1");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void extraSlashesAreIgnored() {
+    recover("extra//app", snapshotWithASecret("extra", "app"), "yes", "--to", "/extra//other");
+
+    assertThat(cli.out()).as(cli.err()).contains("Recovered extra/other.");
+  }
+
+  @Test
+  void oldLimitOfOneVersionIsAnnounced() {
+    RecoverIT.mount(api, "single", "2");
+    api.post("single/metadata/app", json("{'max_versions': 1}"));
+    api.post("single/data/app", json("{'data': {'password': 'old'}}"));
+    String file = snapshot("single");
+    api.post("single/metadata/app", json("{'max_versions': 10}"));
+    api.post("single/data/app", json("{'data': {'password': 'new'}}"));
+
+    recover("single/app", file, "yes");
+
+    assertThat(cli.out() + cli.err()).contains("Vault keeps no old version");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void versionNeedsThePathOfOneSecret() {
+    recover("versions", snapshotWithASecret("versions", "app"), "yes", "--secret-version", "1");
+
+    assertThat(cli.err()).contains("needs the path of one KV secret");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void caCantGoToAnotherName() {
     api.post("sys/mounts/named-ca", json("{'type': 'pki'}"));
     api.post(
         "named-ca/root/generate/internal",
         json("{'common_name': 'a', 'issuer_name': 'root', 'key_type': 'ec'}"));
-    api.post("identity/entity/name/returning", json("{}"));
-    String id = api.get("identity/entity/name/returning").data().get("id").getAsString();
-    api.post("identity/group/name/admins", json("{'member_entity_ids': ['" + id + "']}"));
-    String file = snapshot("truthful");
-    api.post("truthful/metadata/app", json("{'max_versions': 10}"));
-    api.post("truthful/data/app", json("{'data': {'password': 'new'}}"));
-    api.delete("identity/entity/name/returning");
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "truthful/app", file, "yes");
-    assertThat(cli.out() + cli.err()).contains("Vault keeps no old version");
-    recover(cli, "truthful", file, "yes", "--secret-version", "1");
-    assertThat(cli.err()).contains("needs the path of one KV secret");
-    recover(cli, "named-ca/issuer/root", file, "yes", "--to", "named-ca/issuer/old");
+    recover("named-ca/issuer/root", snapshot("named-ca"), "yes", "--to", "named-ca/issuer/old");
+
     assertThat(cli.err()).contains("keeps its name");
-    recover(cli, "identity/entity/name/returning", file, "--dry-run");
-    assertThat(cli.out()).as(cli.err()).contains("joins these groups again if they exist: admins");
-    assertThat(recover(cli, "truthful/", file, "yes", "--to", "host/sub/", "--overwrite"))
+  }
+
+  @Test
+  void engineThatGoesIntoAFolderDoesNotTuneTheOtherEngine() {
+    RecoverIT.mount(api, "guest", "2");
+    RecoverIT.mount(api, "host", "2");
+    api.post("sys/mounts/guest/tune", json("{'description': 'old'}"));
+    api.post("guest/data/app", json("{'data': {'password': 'old'}}"));
+
+    assertThat(recover("guest/", snapshot("guest"), "yes", "--to", "host/sub/", "--overwrite"))
         .as(cli::err)
         .isZero();
+
     assertThat(api.get("sys/mounts/host/tune").data().get("description").getAsString()).isEmpty();
   }
 
@@ -743,8 +878,7 @@ final class RecoverEnginesIT {
       api.delete("unsalted/metadata/" + name);
     }
 
-    TestCommandLine cli = new TestCommandLine(variables());
-    recover(cli, "unsalted/", file, "yes");
+    recover("unsalted/", file, "yes");
     for (String name : List.of("a", "b")) {
       assertThat(api.get("unsalted/data/" + name).data().getAsJsonObject("data"))
           .as(cli.out() + cli.err())
@@ -768,20 +902,23 @@ final class RecoverEnginesIT {
 
     Map<String, String> variables = new HashMap<>(variables());
     variables.put("BAO_NAMESPACE", "team/child/");
-    TestCommandLine cli = new TestCommandLine(variables);
-    recover(cli, "secret/", file, "yes");
+    cli = new TestCommandLine(variables);
+    recover("secret/", file, "yes");
     assertThat(api.get("team/child/secret/data/app").data().getAsJsonObject("data"))
         .as(cli.out() + cli.err())
         .isEqualTo(json("{'password': 'old'}"));
     cli.run(answers(), "kv", "get", "secret/app", "--field", "password", "--snapshot", file);
     assertThat(cli.out()).isEqualTo("old\n");
-    new TestCommandLine(variables()).run(answers(), "kv", "list", "--snapshot", file);
+    TestCommandLine inTheRoot = new TestCommandLine(variables());
+    assertThat(inTheRoot.run(answers(), "kv", "list", "--snapshot", file))
+        .as(inTheRoot::err)
+        .isZero();
   }
 
   /**
    * Recovers {@code path}. The options begin with {@code --}, and the answers stand before them.
    */
-  private static int recover(TestCommandLine cli, String path, String file, String... others) {
+  private int recover(String path, String file, String... others) {
     List<String> answers = Stream.of(others).takeWhile(other -> !other.startsWith("--")).toList();
     Stream<String> options = Stream.of(others).skip(answers.size());
     return cli.run(

@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -23,10 +22,13 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -46,7 +48,6 @@ import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;
@@ -59,6 +60,8 @@ import vaultsnapshot.support.servers.Waiting;
 final class RecoverIT {
   private static final List<String> NAMES =
       List.of("a", "a/b", "team ü/密码", "c?d#e%20", "f'g", "h", "h/i", "j", "k", "l");
+
+  private static final List<String> LOST = List.of("a/one", "a/deep/w%C3%B6rt%20%27x%27");
 
   @TempDir private static Path folder;
   private static LocalCluster openBao;
@@ -181,40 +184,59 @@ final class RecoverIT {
     return versions.size();
   }
 
-  @Test
-  void destroyedSecretIsRecovered() throws InterruptedException {
-    mount(api, "secret", "2");
-    write(api, "secret/data/app/db", "old");
-    // A snapshot's time is rounded, so only keys show whether it has a write of the same second.
-    Thread.sleep(1_500);
-    CommandRunner cli = commandLine(newBucket("live"), variables());
-    Result taken = cli.run("snapshot");
-    assertThat(taken.exitCode()).as(taken.err()).isZero();
+  /** Each test damages its own secret of the newest snapshot in a bucket. */
+  @Nested
+  final class NewestSnapshot {
+    private static CommandRunner cli;
 
-    // Vault doesn't note when the settings were changed.
-    call(
-        "POST",
-        "secret/metadata/app/db",
-        Json.of("max_versions", 3, "custom_metadata", Json.of("a", "b")));
-    assertThat(cli.answer(answers("yes"), "recover", "secret/app/db").out())
-        .contains("change max_versions", "change custom_metadata", "Recovered");
+    @BeforeAll
+    static void takeASnapshot() throws InterruptedException {
+      mount(api, "live", "2");
+      List.of("tuned", "deleted", "destroyed")
+          .forEach(name -> write(api, "live/data/app/" + name, "old"));
+      // A snapshot's time is rounded, so only keys show whether it has a write of the same second.
+      Thread.sleep(1_500);
+      cli = commandLine(newBucket("live"), variables());
+      Result taken = cli.run("snapshot");
+      assertThat(taken.exitCode()).as(taken.err()).isZero();
+    }
 
-    call("DELETE", "secret/data/app/db", new JsonObject());
-    assertThat(cli.run("recover", "secret/app/db").out())
-        .as("without keys")
-        .contains("vault kv undelete -versions=1 secret/app/db");
-    call("DELETE", "secret/metadata/app/db", new JsonObject());
-    write(api, "secret/data/app/db", "wrong");
+    /** Vault doesn't note when the settings were changed. */
+    @Test
+    void changedSettingsAreRecovered() {
+      api.post(
+          "live/metadata/app/tuned",
+          Json.of("max_versions", 3, "custom_metadata", Json.of("a", "b")));
 
-    Result recovered = cli.answer(answers("yes"), "recover", "secret/app/db");
-    assertThat(recovered.exitCode()).as(recovered.err()).isZero();
-    assertThat(recovered.out())
-        .contains("change password", "vault kv rollback -version=1 secret/app/db", "Recovered")
-        .doesNotContain("old", "wrong");
-    assertThat(api.get("secret/data/app/db").data().getAsJsonObject("data"))
-        .hasToString("{\"password\":\"old\"}");
-    assertThat(cli.answer(answers("yes"), "recover", "secret/app/db").out())
-        .contains("The same: 1", "Nothing was changed.");
+      assertThat(cli.answer(answers("yes"), "recover", "live/app/tuned").out())
+          .contains("change max_versions", "change custom_metadata", "Recovered");
+    }
+
+    @Test
+    void deletedVersionNeedsNoKeys() {
+      api.delete("live/data/app/deleted");
+
+      assertThat(cli.run("recover", "live/app/deleted").out())
+          .contains("vault kv undelete -versions=1 live/app/deleted");
+    }
+
+    @Test
+    void destroyedSecretIsRecovered() {
+      api.delete("live/metadata/app/destroyed");
+      write(api, "live/data/app/destroyed", "wrong");
+
+      Result recovered = cli.answer(answers("yes"), "recover", "live/app/destroyed");
+
+      assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+      assertThat(recovered.out())
+          .contains(
+              "change password", "vault kv rollback -version=1 live/app/destroyed", "Recovered")
+          .doesNotContain("old", "wrong");
+      assertThat(api.get("live/data/app/destroyed").data().getAsJsonObject("data"))
+          .hasToString("{\"password\":\"old\"}");
+      assertThat(cli.answer(answers("yes"), "recover", "live/app/destroyed").out())
+          .contains("The same: 1", "Nothing was changed.");
+    }
   }
 
   /** It existed twice, and only for a short time. */
@@ -290,35 +312,29 @@ final class RecoverIT {
     }
   }
 
-  @Test
-  void secretIsNotWrittenToAnotherEngine() {
-    mount(api, "replaced", "2");
-    write(api, "replaced/data/app", "old");
-    String file = api.snapshot(folder.resolve("replaced.snap")).toString();
+  @ParameterizedTest
+  @CsvSource({"kv, KV v1", "transit, transit"})
+  void secretIsNotWrittenToAnotherEngine(String type, String title) {
+    String engine = "now-" + type;
+    mount(api, engine, "2");
+    write(api, engine + "/data/app", "old");
+    String file = snapshot(engine);
+    api.delete("sys/mounts/" + engine);
+    api.post("sys/mounts/" + engine, Json.of("type", type));
     TestCommandLine cli = new TestCommandLine(variables());
-    for (String engine : List.of("KV v1", "transit")) {
-      api.delete("sys/mounts/replaced");
-      if (engine.equals("KV v1")) {
-        mount(api, "replaced", "1");
-      } else {
-        api.post("sys/mounts/replaced", json("{\"type\": \"transit\"}"));
-      }
-      assertThat(cli.run(answers("yes"), "recover", "replaced/app", "--snapshot", file))
-          .isEqualTo(ExitCode.FAILED);
-      assertThat(cli.err())
-          .contains("replaced/app was in KV v2, but replaced/ is " + engine + " now");
-      assertThat(api.statusOf("replaced/app")).contains(404);
-    }
+
+    assertThat(cli.run(answers("yes"), "recover", engine + "/app", "--snapshot", file))
+        .isEqualTo(ExitCode.FAILED);
+
+    assertThat(cli.err())
+        .contains("%s/app was in KV v2, but %s/ is %s now".formatted(engine, engine, title));
+    assertThat(api.statusOf(engine + "/app")).contains(404);
   }
 
   /** Vault accepts deep nesting, and its answers must not look like a missing secret. */
   @Test
-  @SuppressWarnings("InputStreamSlowMultibyteRead") // The command reads single bytes.
   void unversionedSecretIsOverwrittenOnlyOnRequest() {
-    mount(api, "plain", "1");
-    api.post("plain/app", nested("old"));
-    String file = api.snapshot(folder.resolve("plain.snap")).toString();
-    api.post("plain/app", nested("new"));
+    String file = snapshotBeforeAChange("plain");
     TestCommandLine cli = new TestCommandLine(variables());
 
     assertThat(cli.run(answers("yes"), "recover", "plain/app", "--snapshot", file))
@@ -326,44 +342,51 @@ final class RecoverIT {
     assertThat(cli.err()).contains("plain/app", "add --overwrite");
     assertThat(api.get("plain/app").data()).isEqualTo(nested("new"));
 
-    InputStream lateAnswer =
-        new ByteArrayInputStream(
-            String.join("\n", answers("yes")).getBytes(StandardCharsets.UTF_8)) {
-          @Override
-          public synchronized int read() {
-            if (available() == "yes".length()) {
-              api.post("plain/app", nested("newer"));
-            }
-            return super.read();
-          }
-        };
-    cli.run(lateAnswer, "recover", "plain/app", "--snapshot", file, "--overwrite");
-    assertThat(cli.err()).contains("It has changed since you started");
-    assertThat(api.get("plain/app").data()).isEqualTo(nested("newer"));
-
     cli.run(answers("yes"), "recover", "plain/app", "--snapshot", file, "--overwrite");
     assertThat(cli.out())
         .containsSubsequence("change password", "this can't be undone", "[y/N]", "Recovered");
     assertThat(api.get("plain/app").data()).isEqualTo(nested("old"));
   }
 
+  @Test
+  void unversionedSecretThatChangesDuringTheQuestionStays() {
+    String file = snapshotBeforeAChange("raced");
+    TestCommandLine cli = new TestCommandLine(variables());
+    cli.when("[y/N]", () -> api.post("raced/app", nested("newer")));
+
+    cli.run(answers("yes"), "recover", "raced/app", "--snapshot", file, "--overwrite");
+
+    assertThat(cli.err()).contains("It has changed since you started");
+    assertThat(api.get("raced/app").data()).isEqualTo(nested("newer"));
+  }
+
+  /** In a new engine of KV v1, the secret "app" is "old" in the snapshot, and "new" afterwards. */
+  private static String snapshotBeforeAChange(String engine) {
+    mount(api, engine, "1");
+    api.post(engine + "/app", nested("old"));
+    String file = snapshot(engine);
+    api.post(engine + "/app", nested("new"));
+    return file;
+  }
+
+  /** Enables an engine with five secrets and a deleted one, and returns their folder in the API. */
+  private static String fill(String engine, String version) {
+    mount(api, engine, version);
+    String secrets = engine + (version.equals("2") ? "/data/" : "/");
+    LOST.forEach(name -> write(api, secrets + name, "old"));
+    List.of("a/changed", "a/same", "other", "a/deleted")
+        .forEach(name -> write(api, secrets + name, "old"));
+    api.delete(secrets + "a/deleted");
+    return secrets;
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"1", "2"})
   void folderIsRecovered(String version) {
     String engine = "folder" + version;
-    mount(api, engine, version);
-    String secrets = engine + (version.equals("2") ? "/data/" : "/");
-    List<String> names = List.of("a/one", "a/deep/w%C3%B6rt%20%27x%27", "a/changed", "a/same");
-    for (String name : names) {
-      write(api, secrets + name, "old");
-    }
-    write(api, secrets + "other", "old");
-    write(api, secrets + "a/deleted", "old");
-    api.delete(secrets + "a/deleted");
-    String file = api.snapshot(folder.resolve(engine + ".snap")).toString();
-    for (String name : names.subList(0, 2)) {
-      api.delete(secrets + name);
-    }
+    String secrets = fill(engine, version);
+    String file = snapshot(engine);
+    LOST.forEach(name -> api.delete(secrets + name));
     api.delete(secrets + "other");
     write(api, secrets + "a/changed", "new");
 
@@ -374,9 +397,7 @@ final class RecoverIT {
         .as(cli.err())
         .contains("Missing in Vault: 2", "add --overwrite: 1\n", "The same: 1")
         .contains("Write 2 entries", "Recovered 2 entries.");
-    for (String name : names.subList(0, 2)) {
-      assertThat(password(api, secrets + name)).isEqualTo("old");
-    }
+    assertThat(LOST).map(name -> password(api, secrets + name)).containsOnly("old");
     assertThat(password(api, secrets + "a/changed")).isEqualTo("new");
     for (String absent : List.of("other", "a/deleted")) {
       assertThat(api.statusOf(secrets + absent)).contains(404);
@@ -386,15 +407,36 @@ final class RecoverIT {
     assertThat(cli.out()).doesNotContain("Missing").contains("Nothing was changed.");
     cli.run(answers("yes"), "recover", path, "--snapshot", file, "--overwrite");
     assertThat(password(api, secrets + "a/changed")).isEqualTo("old");
-    cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file);
-    assertThat(cli.out())
-        .as("a secret with a slash")
-        .containsAnyOf("Recovered " + engine + "/other.", "The same: 0");
+  }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2"})
+  @Tag("openbao-only")
+  void secretMayBeTypedWithASlash(String version) {
+    String engine = "slash" + version;
+    String secrets = fill(engine, version);
+    String file = snapshot(engine);
+    api.delete(secrets + "other");
+    TestCommandLine cli = new TestCommandLine(variables());
+
+    cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file);
+
+    assertThat(cli.out()).containsAnyOf("Recovered " + engine + "/other.", "The same: 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2"})
+  void disabledEngineIsRecovered(String version) {
+    String engine = "disabled" + version;
+    fill(engine, version);
+    String file = snapshot(engine);
     api.delete("sys/mounts/" + engine);
+    TestCommandLine cli = new TestCommandLine(variables());
+
     cli.run(answers("no"), "recover", engine + "/", "--snapshot", file);
     assertThat(cli.out())
         .contains("vault secrets enable -path=%s -version=%s kv".formatted(engine, version));
+
     cli.run(answers("yes"), "recover", engine + "/", "--snapshot", file);
     assertThat(cli.out()).as(cli.err()).contains("Recovered 6 entries.");
   }
@@ -413,26 +455,52 @@ final class RecoverIT {
   }
 
   /** The same forms as in {@code vault kv get}. */
-  @Test
+  @Nested
   @Tag("openbao-only")
-  void pathIsReadAsVaultDoes() {
-    mount(api, "spelling", "2");
-    write(api, "spelling/data/app", "old");
-    String file = api.snapshot(folder.resolve("spelling.snap")).toString();
-    TestCommandLine cli = new TestCommandLine(variables());
-    for (String path : List.of("spelling/app", "/spelling/app", "spelling/app/")) {
+  final class Spelling {
+    private static String file;
+
+    private final TestCommandLine cli = new TestCommandLine(variables());
+
+    @BeforeAll
+    static void takeASnapshot() {
+      mount(api, "spelling", "2");
+      write(api, "spelling/data/app", "old");
+      file = snapshot("spelling");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spelling/app", "/spelling/app", "spelling/app/"})
+    void pathIsReadAsVaultDoes(String path) {
       cli.run(answers("no"), "recover", path, "--snapshot", file);
+
       assertThat(cli.out()).as(cli.err()).contains("The same: 1\nNothing was changed.");
     }
-    for (String path : List.of("", "/", "missing", "spelling/data/app")) {
+
+    @ParameterizedTest
+    @CsvSource(
+        quoteCharacter = '`',
+        value = {
+          "``, Type a secret's path",
+          "/, Type a secret's path",
+          "missing, `missing isn't in this snapshot. Its engines and login methods are: `",
+          "spelling/data/app, but spelling/app is"
+        })
+    void wrongPathIsExplained(String path, String message) {
       assertThat(cli.run(answers("no"), "recover", path, "--snapshot", file)).isNotZero();
-      assertThat(cli.err())
-          .containsAnyOf(
-              "Type a secret's path",
-              "missing isn't in this snapshot. Its engines and login methods are: ",
-              "but spelling/app is")
-          .doesNotContain("Internal error");
+
+      assertThat(cli.err()).contains(message).doesNotContain("Internal error");
     }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void yesDoesNotConfirmARestore() {
+    String file = snapshotBeforeAChange("unconfirmed");
+
+    assertThat(commandLine(Map.of(), variables()).answer(keys(), "restore", file, "--yes").err())
+        .contains("--confirm: is missing");
+    assertThat(api.get("unconfirmed/app").data()).isEqualTo(nested("new"));
   }
 
   @Test
@@ -443,14 +511,13 @@ final class RecoverIT {
     String file = api.snapshot(folder.resolve("agreed.snap")).toString();
     api.delete("agreed/metadata/app");
     CommandRunner cli = commandLine(Map.of(), variables());
-    List<String> keys = answers("");
-    keys.removeLast();
+    List<String> keys = keys();
 
     assertThat(
             cli.answer(keys, "recover", "agreed/app", "--snapshot", file, "--yes", "--dry-run")
                 .out())
         .contains("dry run");
-    assertThat(cli.answer(keys, "restore", file, "--yes").err()).contains("--confirm: is missing");
+
     assertThat(call("GET", "agreed/data/app", Json.of()).status()).isEqualTo(404);
 
     Result recovered = cli.answer(keys, "recover", "agreed/app", "--snapshot", file, "--yes");
@@ -458,28 +525,46 @@ final class RecoverIT {
     assertThat(password(api, "agreed/data/app")).isEqualTo("old");
   }
 
-  @Test
+  /** Of 50 secrets, 25 are deleted and 25 are changed. */
+  @Nested
   @Tag("openbao-only")
-  void terminalShowsFoldersOfMissingSecretsAndEachReplacement() throws Exception {
-    mount(api, "many", "1");
-    for (int i = 0; i < 25; i++) {
-      api.post("many/gone/" + i, nested("old"));
-      api.post("many/changed/" + i, nested("old"));
-    }
-    String file = api.snapshot(folder.resolve("many.snap")).toString();
-    for (int i = 0; i < 25; i++) {
-      api.delete("many/gone/" + i);
-      api.post("many/changed/" + i, nested("new"));
-    }
-    String recover = "recover many/ --overwrite --dry-run --snapshot " + file;
+  final class LongPlan {
+    private static String file;
 
-    assertThat(onTerminal(recover))
-        .contains("Missing in Vault: 25\r\n  many/gone/ (25 items)", "add --all", "many/changed/24")
-        .doesNotContain("many/gone/24");
-    assertThat(onTerminal(recover + " --all")).contains("many/gone/24");
-    assertThat(onTerminal(recover + " | cat")).contains("many/gone/24");
-    assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
-        .contains("Comes back\r\n  many/gone/ (25 items)", "many/changed/24");
+    @BeforeAll
+    static void damageManySecrets() {
+      mount(api, "many", "1");
+      for (int i = 0; i < 25; i++) {
+        write(api, "many/gone/" + i, "old");
+        write(api, "many/changed/" + i, "old");
+      }
+      file = snapshot("many");
+      for (int i = 0; i < 25; i++) {
+        api.delete("many/gone/" + i);
+        write(api, "many/changed/" + i, "new");
+      }
+    }
+
+    @Test
+    void terminalShowsFoldersOfMissingSecretsAndEachReplacement() throws Exception {
+      assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file))
+          .contains(
+              "Missing in Vault: 25\r\n  many/gone/ (25 items)", "add --all", "many/changed/24")
+          .doesNotContain("many/gone/24");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--all", "| cat"})
+    void optionOrPipeShowsEachSecret(String end) throws Exception {
+      assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file + " " + end))
+          .contains("many/gone/24");
+    }
+
+    @Test
+    void undoShowsFoldersToo() throws Exception {
+      assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
+          .contains("Comes back\r\n  many/gone/ (25 items)", "many/changed/24");
+    }
   }
 
   @Test
@@ -516,18 +601,14 @@ final class RecoverIT {
   @Test
   @Tag("openbao-only")
   void pastedTextDoesNotAnswerTheQuestion() throws Exception {
-    mount(api, "pasted", "1");
-    api.post("pasted/app", nested("old"));
-    String file = api.snapshot(folder.resolve("pasted.snap")).toString();
-    api.post("pasted/app", nested("new"));
+    String file = snapshotBeforeAChange("pasted");
     Map<String, String> environment = new HashMap<>(variables());
     environment.put("PATH", System.getenv("PATH"));
     String output =
         new Terminal(folder, environment)
             .run(
-                "'%s/bin/java' -jar '%s' recover pasted/app --overwrite --snapshot '%s' || true"
-                    .formatted(
-                        System.getProperty("java.home"), InstalledTools.commandLineJar(), file),
+                "%s recover pasted/app --overwrite --snapshot '%s' || true"
+                    .formatted(CommandLineProcess.inShell(LocalAws.shared()), file),
                 text ->
                     text.endsWith("key 1 of 2 (hidden): ")
                         ? String.join("\n", answers("yes"))
@@ -536,39 +617,62 @@ final class RecoverIT {
     assertThat(api.get("pasted/app").data()).isEqualTo(nested("new"));
   }
 
-  /** Otherwise, the writer of one secret could change what an administrator confirms. */
-  @Test
+  /** The writer of one secret must not change what an administrator sees and confirms. */
+  @Nested
   @Tag("openbao-only")
-  void secretCantChangeTheTextOfTheQuestion() throws Exception {
-    mount(api, "hostile", "1");
-    String value = "one\ntwo\u001b[2K\u009b1A";
-    JsonObject secret = new JsonObject();
-    secret.addProperty("user\r\u001b[2K\nWrite them to https://staging? [y/N]", value);
-    secret.addProperty("plain", value);
-    api.post("hostile/app", secret);
-    String file = api.snapshot(folder.resolve("hostile.snap")).toString();
-    api.post("hostile/app", json("{\"other\": 1}"));
-    TestCommandLine cli = new TestCommandLine(variables());
+  final class SecretWithControlCharacters {
+    private static final String VALUE = "one\ntwo\u001b[2K\u009b1A";
 
-    cli.run(answers("no"), "recover", "hostile/app", "--snapshot", file, "--overwrite");
-    assertThat(cli.out())
-        .contains("    add user\\u000d\\u001b[2K\\u000aWrite them to https://staging? [y/N]\n")
-        .doesNotContain("\r", "\u001b", "\nWrite them to");
-    for (String format : List.of("table", "json")) {
-      cli.run(answers(""), "kv", "get", "hostile/app", "--snapshot", file, "--format", format);
+    private static String file;
+
+    private final TestCommandLine cli = new TestCommandLine(variables());
+
+    @BeforeAll
+    static void takeASnapshot() {
+      mount(api, "hostile", "1");
+      api.post(
+          "hostile/app",
+          Json.of("user\r\u001b[2K\nWrite them to https://staging? [y/N]", VALUE, "plain", VALUE));
+      file = snapshot("hostile");
+      api.post("hostile/app", Json.of("other", 1));
+    }
+
+    @Test
+    void nameOfAFieldCantChangeTheQuestion() {
+      cli.run(answers("no"), "recover", "hostile/app", "--snapshot", file, "--overwrite");
+
+      assertThat(cli.out())
+          .contains("    add user\\u000d\\u001b[2K\\u000aWrite them to https://staging? [y/N]\n")
+          .doesNotContain("\r", "\u001b", "\nWrite them to");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table", "json"})
+    void wholeSecretIsEscaped(String format) {
+      cli.run(keys(), "kv", "get", "hostile/app", "--snapshot", file, "--format", format);
+
       assertThat(cli.out()).contains("two\\u001b[2K\\u009b1A").doesNotContain("\nWrite them to");
     }
-    cli.run(answers(""), "kv", "get", "hostile/app", "--snapshot", file, "--field", "plain");
-    assertThat(cli.out()).as("for programs").isEqualTo(value + "\n");
 
-    Files.write(folder.resolve("keys"), answers(""));
-    String get =
-        "'%s/bin/java' -jar '%s' kv get hostile/app --field plain --snapshot '%s' <keys"
-            .formatted(System.getProperty("java.home"), InstalledTools.commandLineJar(), file);
-    Terminal terminal = new Terminal(folder, Map.of("PATH", System.getenv("PATH")));
-    assertThat(terminal.run(get + "\n" + get + " >value", _ -> ""))
-        .contains("one\r\ntwo\\u001b[2K\\u009b1A");
-    assertThat(folder.resolve("value")).hasContent(value);
+    @Test
+    void programGetsAFieldAsItIs() {
+      cli.run(keys(), "kv", "get", "hostile/app", "--snapshot", file, "--field", "plain");
+
+      assertThat(cli.out()).isEqualTo(VALUE + "\n");
+    }
+
+    @Test
+    void fieldIsEscapedOnlyOnATerminal() throws Exception {
+      Files.write(folder.resolve("keys"), keys());
+      String get =
+          "%s kv get hostile/app --field plain --snapshot '%s' <keys"
+              .formatted(CommandLineProcess.inShell(LocalAws.shared()), file);
+      Terminal terminal = new Terminal(folder, Map.of("PATH", System.getenv("PATH")));
+
+      assertThat(terminal.run(get + "\n" + get + " >value", _ -> ""))
+          .contains("one\r\ntwo\\u001b[2K\\u009b1A");
+      assertThat(folder.resolve("value")).hasContent(VALUE);
+    }
   }
 
   @Test
@@ -588,17 +692,30 @@ final class RecoverIT {
   }
 
   /** Whoever can write to the bucket can encrypt a snapshot with a KMS key of another account. */
-  @Test
+  @Nested
   @Tag("openbao-only")
-  void snapshotWithAnotherKmsKeyNeedsConsent() throws IOException {
-    Map<String, String> bucket = new HashMap<>(newBucket("kms"));
-    put(bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("vault-1.15.3-awskms.snap"));
-    put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
-    try (FakeKms kms = new FakeKms("awskms-keys.json")) {
-      bucket.putAll(kms.environment());
-      CommandLineProcess cli =
-          new CommandLineProcess(folder, commandLine(bucket, variables()).variables());
+  final class SnapshotWithAnotherKmsKey {
+    private final Map<String, String> bucket = newBucket("kms");
+    private final CommandRunner cli = commandLine(bucket, variables());
 
+    @BeforeEach
+    void storeTwoSnapshots() {
+      put(bucket, "kms/20261101T000000Z.snap", OpenableSnapshots.file("vault-1.15.3-awskms.snap"));
+      put(bucket, "kms/20261102T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
+    }
+
+    /** Only a process can have its own address of KMS. */
+    private Result recoverWithKms(String... answers) throws IOException {
+      try (FakeKms kms = new FakeKms("awskms-keys.json")) {
+        Map<String, String> variables = new HashMap<>(cli.variables());
+        variables.putAll(kms.environment());
+        return new CommandLineProcess(folder, variables)
+            .answer(List.of(answers), "recover", "secret/a/b");
+      }
+    }
+
+    @Test
+    void noStopsBeforeTheDecryption() {
       Result refused = cli.answer(List.of("no"), "recover", "secret/a/b");
 
       assertThat(refused.out())
@@ -606,20 +723,38 @@ final class RecoverIT {
           .containsSubsequence("another key", ":111122223333:", ":000000000000:", "[y/N]");
       assertThat(refused.err()).doesNotContain("Decrypting");
       assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+
+    @Test
+    void optionYesIsNoConsent() {
       assertThat(cli.answer(List.of("no"), "recover", "secret/a/b", "--yes").err())
-          .as("--yes doesn't answer this question")
           .contains("The snapshot wasn't used")
           .doesNotContain("Decrypting");
+    }
+
+    @Test
+    void restoreWarnsToo() {
       assertThat(cli.answer(answers(""), "restore", "newest", "--move").out())
           .contains("another key");
-      assertThat(cli.answer(List.of("yes", "no"), "recover", "secret/a/b").out())
-          .contains("Missing in Vault");
+    }
 
+    @Test
+    void consentLeadsToThePlan() throws IOException {
+      assertThat(recoverWithKms("yes", "no").out()).contains("Missing in Vault");
+    }
+
+    @Test
+    void nextSnapshotWithThatKeyNeedsNoConsent() throws IOException {
       put(bucket, "kms/20261103T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
-      assertThat(cli.answer(List.of("no"), "recover", "secret/a/b").out())
+
+      assertThat(recoverWithKms("no").out())
           .contains("Missing in Vault")
           .doesNotContain("another key");
     }
+  }
+
+  private static String snapshot(String name) {
+    return api.snapshot(folder.resolve(name + ".snap")).toString();
   }
 
   static void put(Map<String, String> bucket, String key, Path file) {
@@ -647,10 +782,13 @@ final class RecoverIT {
         "VAULT_TOKEN", openBao.keys().rootToken());
   }
 
+  private static List<String> keys() {
+    return openBao.keys().unsealKeys().subList(0, openBao.keys().threshold());
+  }
+
   /** Returns the unseal keys, followed by the answer to the question. */
   private static List<String> answers(String answer) {
-    List<String> answers =
-        new ArrayList<>(openBao.keys().unsealKeys().subList(0, openBao.keys().threshold()));
+    List<String> answers = new ArrayList<>(keys());
     answers.add(answer);
     return answers;
   }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -28,12 +29,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -101,11 +105,16 @@ final class RecoverWholeIT {
 
   @AfterEach
   void pauseHasEnded() throws IOException {
-    Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(cli.out());
+    deleteBackup(cli.out());
+    assertOwnLimits();
+  }
+
+  /** A pause leaves its backup in the working directory, which is the project's. */
+  private static void deleteBackup(String printed) throws IOException {
+    Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(printed);
     if (backup.find()) {
       Files.delete(Path.of(backup.group(1)));
     }
-    assertOwnLimits();
   }
 
   private static void assertOwnLimits() {
@@ -233,64 +242,119 @@ final class RecoverWholeIT {
     assertThat(cli.out()).contains("The clients were not paused.");
   }
 
-  @Test
+  /** The command is killed in the pause. A backup is taken, and a colleague ends the pause. */
+  @Nested
   @Tag("both-products")
-  void pauseOfAKilledCommandIsFoundAndEndedAlsoInABackup(@TempDir Path programs) throws Exception {
-    new BaoSetup(api).policy("admin", ADMIN);
-    String token = newToken("admin");
-    CommandLineProcess.Running running =
-        new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
-    Waiting.until(
-        "the pause",
-        Duration.ofMinutes(1),
-        () -> api.statusOf("sys/mounts").equals(Optional.of(429)));
-    running.process().destroyForcibly().waitFor();
-    String paused = api.snapshot(folder.resolve("paused.snap")).toString();
-    TestCommandLine colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
+  final class KilledCommand {
+    private static TestCommandLine colleague;
+    private static String paused;
+    private static List<Optional<Integer>> exemptStatuses;
+    private static List<Result> refusals;
+    private static Result declined;
+    private static Optional<Integer> statusAfterNo;
+    private static Result ended;
 
-    // 'vault login' needs the first path. The wait above has used the one request that passes.
-    for (String path : List.of("auth/token/lookup-self", "sys/in-flight-req")) {
-      assertThat(api.withToken(token).statusOf(path)).as(path).hasValue(200);
+    @BeforeAll
+    static void killAndEndThePause() throws InterruptedException {
+      api.delete("sys/auth/userpass");
+      new BaoSetup(api).policy("admin", ADMIN);
+      String token = newToken("admin");
+      colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
+      CommandLineProcess.Running running =
+          new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
+      Waiting.until(
+          "the pause",
+          Duration.ofMinutes(1),
+          () -> api.statusOf("sys/mounts").equals(Optional.of(429)));
+      running.process().destroyForcibly().waitFor();
+      paused = api.snapshot(folder.resolve("paused.snap")).toString();
+
+      // 'vault login' needs the first path. The wait above has used the one request that passes.
+      exemptStatuses =
+          Stream.of("auth/token/lookup-self", "sys/in-flight-req")
+              .map(api.withToken(token)::statusOf)
+              .toList();
+      refusals = List.of(run(keys(), arguments()), run(keys(), "restore", paused));
+      declined = run(List.of("no"), "end-pause");
+      statusAfterNo = api.statusOf("sys/mounts");
+      ended = run(List.of(), "end-pause", "--yes");
+      output(ended, 0);
+      assertOwnLimits();
     }
-    for (String[] command : List.of(arguments(), new String[] {"restore", paused})) {
-      assertThat(colleague.run(keys(), command)).isEqualTo(ExitCode.FAILED);
-      assertThat(colleague.err())
-          .contains("(token 'root') began at 20", "vault-snapshot end-pause");
+
+    private static Result run(List<String> answers, String... arguments) {
+      return new Result(colleague.run(answers, arguments), colleague.out(), colleague.err());
     }
-    assertThat(colleague.run(List.of("no"), "end-pause")).isEqualTo(ExitCode.FAILED);
-    assertThat(api.statusOf("sys/mounts")).hasValue(429);
-    assertThat(colleague.run(List.of(), "end-pause", "--yes")).as(colleague::err).isZero();
-    assertThat(colleague.out()).contains("whether the data is back");
-    assertThat(colleague.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
-    assertOwnLimits();
 
-    assertThat(colleague.run(keys(), "diff", paused)).as(colleague::err).isZero();
-    assertThat(colleague.out() + colleague.err())
-        .contains("Rate limit quotas aren't compared")
-        .doesNotContain("sys/quotas");
+    private static String[] restore() {
+      return new String[] {"restore", paused, "--no-backup", "--confirm", "127.0.0.1"};
+    }
 
-    assertThat(colleague.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
-        .as(colleague::err)
-        .isZero();
-    assertThat(colleague.out()).contains("had paused the clients. The pause has ended.");
-    assertOwnLimits();
+    @Test
+    void colleagueCanLogInAndSeeRunningRequests() {
+      assertThat(exemptStatuses).containsOnly(Optional.of(200));
+    }
 
-    String later = newToken("admin");
-    TestCommandLine lockedOut = new TestCommandLine(variables(Map.of("VAULT_TOKEN", later)));
-    assertThat(lockedOut.run(List.of(), "restore", paused, "--no-backup", "--confirm", "127.0.0.1"))
-        .isEqualTo(ExitCode.FAILED);
-    assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
-    assertThat(colleague.run(List.of("yes"), "end-pause")).as(colleague::err).isZero();
+    @Test
+    void recoverAndRestoreNameThePause() {
+      for (Result refusal : refusals) {
+        output(refusal, ExitCode.FAILED);
+        assertThat(refusal.err())
+            .contains("(token 'root') began at 20", "vault-snapshot end-pause");
+      }
+    }
 
-    Path program =
-        Files.createSymbolicLink(
-            programs.resolve(Product.chosen().program().getFileName()), Product.chosen().program());
-    TestCommandLine opener =
-        new TestCommandLine(Map.of("PATH", programs + ":" + System.getenv("PATH")));
-    String twice = "for i in 1 2; do \"$0\" secrets list >/dev/null || exit; done";
-    assertThat(opener.run(keys(), "open", paused, "--", "sh", "-c", twice, program.toString()))
-        .as(opener::err)
-        .isZero();
+    @Test
+    void noKeepsThePause() {
+      output(declined, ExitCode.FAILED);
+      assertThat(statusAfterNo).hasValue(429);
+    }
+
+    @Test
+    void endOfThePauseSaysWhatToCheck() {
+      assertThat(ended.out()).contains("whether the data is back");
+      assertThat(ended.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
+    }
+
+    @Test
+    void diffIgnoresThePauseInTheBackup() {
+      assertThat(output(run(keys(), "diff", paused), 0))
+          .contains("Rate limit quotas aren't compared")
+          .doesNotContain("sys/quotas");
+    }
+
+    @Test
+    void restoreEndsThePauseInTheBackup() {
+      output(run(List.of(), restore()), 0);
+
+      assertThat(colleague.out()).contains("had paused the clients. The pause has ended.");
+    }
+
+    @Test
+    void restoreWithATokenThatTheBackupLacksNamesEndPause() {
+      TestCommandLine lockedOut =
+          new TestCommandLine(variables(Map.of("VAULT_TOKEN", newToken("admin"))));
+
+      assertThat(lockedOut.run(List.of(), restore())).isEqualTo(ExitCode.FAILED);
+
+      assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
+      output(run(List.of("yes"), "end-pause"), 0);
+    }
+
+    @Test
+    void openedBackupHasNoPause(@TempDir Path programs) throws IOException {
+      Path program =
+          Files.createSymbolicLink(
+              programs.resolve(Product.chosen().program().getFileName()),
+              Product.chosen().program());
+      TestCommandLine opener =
+          new TestCommandLine(Map.of("PATH", programs + ":" + System.getenv("PATH")));
+      String twice = "for i in 1 2; do \"$0\" secrets list >/dev/null || exit; done";
+
+      assertThat(opener.run(keys(), "open", paused, "--", "sh", "-c", twice, program.toString()))
+          .as(opener::err)
+          .isZero();
+    }
   }
 
   @Test
@@ -304,12 +368,20 @@ final class RecoverWholeIT {
   }
 
   @Test
-  void refusedHostNameAndDryRunWriteNoItemEither() {
+  void refusedHostNameWritesNoItemEither() {
     List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
     String[] command = {
       "recover", "busy/lost", "auth/userpass/", "--snapshot", snapshot.toString()
     };
+
     assertThat(cli.run(answers, command)).isEqualTo(ExitCode.USAGE);
+
+    assertThat(api.statusOf("busy/lost")).hasValue(404);
+    assertThat(annCanLogIn()).isFalse();
+  }
+
+  @Test
+  void dryRunWritesNothing() {
 
     assertThat(recover("busy/lost", "--dry-run")).as(cli::err).isZero();
     assertThat(cli.out())
@@ -369,7 +441,7 @@ final class RecoverWholeIT {
   }
 
   @Test
-  void yesIsNotEnough() {
+  void answerYesIsNotEnough() {
     List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
 
     assertThat(cli.run(answers, "recover", "auth/userpass", "--snapshot", snapshot.toString()))
@@ -377,6 +449,10 @@ final class RecoverWholeIT {
 
     assertThat(cli.out()).contains("work again", "The cluster pauses").doesNotContain("Pausing");
     assertThat(cli.err()).contains("--confirm");
+  }
+
+  @Test
+  void optionYesIsNotEnough() {
     assertThat(
             cli.run(keys(), "recover", "auth/userpass", "--snapshot", snapshot.toString(), "--yes"))
         .isEqualTo(ExitCode.USAGE);
@@ -402,10 +478,12 @@ final class RecoverWholeIT {
     assertThat(recover()).isEqualTo(ExitCode.FAILED);
 
     assertThat(cli.err()).contains(message);
+    // Otherwise, it could expire in the pause of another test.
+    api.post("auth/token/revoke", Json.of("token", token.get("client_token")));
   }
 
   @Test
-  void emptyMethodInTheNewestSnapshotLeadsToAnOlderOne() {
+  void emptyMethodInTheNewestSnapshotLeadsToAnOlderOne() throws IOException {
     api.post("sys/auth/userpass", json("{'type': 'userpass', 'local': true}"));
     Map<String, String> bucket = RecoverIT.newBucket("prod");
     RecoverIT.put(bucket, "prod/20261101T000000Z.snap", snapshot);
@@ -413,9 +491,11 @@ final class RecoverWholeIT {
     List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
 
     try (WritingClient client = new WritingClient(cluster, "busy/client/")) {
-      CommandLineProcess.Result result =
-          new CommandLineProcess(folder, variables(bucket))
+      Result result =
+          new CommandRunner(variables(bucket))
               .answer(answers, "recover", "auth/userpass/", "--confirm", "127.0.0.1");
+
+      deleteBackup(result.out());
 
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(result.err()).contains("auth/userpass/ is empty in this snapshot.");
@@ -424,13 +504,32 @@ final class RecoverWholeIT {
     assertThat(annCanLogIn()).isTrue();
     assertThat(recover()).as(cli::err).isZero();
     assertThat(cli.out()).contains("The same: 2", "Nothing was changed.");
-    assertThat(recover("--whole")).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
+  void wholeDoesNotReplaceAMethodWithData() {
+    api.post("sys/auth/userpass", json("{'type': 'userpass'}"));
+    api.post("auth/userpass/users/ann", json("{'password': 'secret'}"));
+    String present = api.snapshot(folder.resolve("present.snap")).toString();
+
+    assertThat(
+            cli.run(
+                keys(),
+                "recover",
+                "--whole",
+                "auth/userpass/",
+                "--snapshot",
+                present,
+                "--confirm",
+                "127.0.0.1"))
+        .isEqualTo(ExitCode.FAILED);
+
     assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
   }
 
   /** The older snapshot is asked only for the secret, although --whole needs an engine's path. */
   @Test
-  void wholeEngineAndASecretOfAnOlderSnapshotComeBack() {
+  void wholeEngineAndASecretOfAnOlderSnapshotComeBack() throws IOException {
     api.post("busy/earlier", Json.of("value", "old"));
     Map<String, String> bucket = RecoverIT.newBucket("prod");
     RecoverIT.put(
@@ -439,8 +538,8 @@ final class RecoverWholeIT {
     api.delete("busy/earlier");
     List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
 
-    CommandLineProcess.Result result =
-        new CommandLineProcess(folder, variables(bucket))
+    Result result =
+        new CommandRunner(variables(bucket))
             .answer(
                 answers,
                 "recover",
@@ -451,7 +550,9 @@ final class RecoverWholeIT {
                 "--confirm",
                 "127.0.0.1");
 
-    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    deleteBackup(result.out());
+
+    output(result, 0);
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.get("busy/earlier").data()).isEqualTo(Json.of("value", "old"));
   }

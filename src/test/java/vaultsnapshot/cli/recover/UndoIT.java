@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -43,46 +44,72 @@ final class UndoIT {
     return vault.read("secret/data/" + name).getAsJsonObject("data").get("value").getAsString();
   }
 
-  @Test
-  @Tag("openbao-only")
-  void optionsChooseAndNothingPausesWithoutNeed() throws IOException {
-    List<String> names = List.of("app/a", "app/b", "app/kept", "line", "other");
+  /** Changes these secrets from "old" to "new", between two snapshots. */
+  private static Accident change(List<String> names) {
     names.forEach(name -> secret(name, "old"));
-    vault.identity("group", "same-id", "{'policies':'a'}");
     String from = vault.snapshot();
     names.forEach(name -> secret(name, "new"));
-    vault.write("identity/group/name/same-id", "{'policies':'a,b'}");
-    String to = vault.snapshot();
-    Path lines =
-        Files.write(
-            vault.file("undo.txt"),
-            List.of("~ secret/line  version 1 -> 2", "~ identity/group/name/same-id"));
+    return new Accident(from, vault.snapshot());
+  }
 
-    assertThat(output(vault.undo(from, to, "--exclude", "secret/app/kpet"), 2))
-        .contains("nothing has changed at secret/app/kpet");
-    assertThat(
-            output(
-                vault.run(new TestCommandLine(vault.variables()), List.of("yes"), "undo", from, to),
-                2))
-        .contains("--confirm");
-    assertThat(names).map(UndoIT::valueOf).containsOnly("new");
-    assertThat(
-            output(
-                vault.undo(
-                    from,
-                    to,
-                    "--path",
-                    "secret/app",
-                    "--exclude",
-                    "secret/app/kept",
-                    "--paths",
-                    lines.toString()),
-                0))
-        .doesNotContain("Pausing");
+  private record Accident(String from, String to) {}
 
+  @Test
+  @Tag("openbao-only")
+  void optionsChooseWhatGoesBack() throws IOException {
+    List<String> names = List.of("app/a", "app/b", "app/kept", "line", "other");
+    Accident accident = change(names);
+    Path lines = Files.writeString(vault.file("undo.txt"), "~ secret/line  version 1 -> 2\n");
+
+    Result result =
+        vault.undo(
+            accident.from(),
+            accident.to(),
+            "--path",
+            "secret/app",
+            "--exclude",
+            "secret/app/kept",
+            "--paths",
+            lines.toString());
+
+    assertThat(output(result, 0)).doesNotContain("Pausing");
     assertThat(names).map(UndoIT::valueOf).containsExactly("old", "old", "new", "old", "new");
-    assertThat(Json.texts(vault.read("identity/group/name/same-id"), "policies"))
-        .containsExactly("a");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void misspelledExclusionStopsEverything() {
+    Accident accident = change(List.of("typo/kept"));
+
+    assertThat(
+            output(vault.undo(accident.from(), accident.to(), "--exclude", "secret/typo/kpet"), 2))
+        .contains("nothing has changed at secret/typo/kpet");
+    assertThat(valueOf("typo/kept")).isEqualTo("new");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void yesIsNotEnough() {
+    Accident accident = change(List.of("unconfirmed"));
+    TestCommandLine cli = new TestCommandLine(vault.variables());
+
+    assertThat(output(vault.run(cli, List.of("yes"), "undo", accident.from(), accident.to()), 2))
+        .contains("--confirm");
+    assertThat(valueOf("unconfirmed")).isEqualTo("new");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void groupThatHasKeptItsIdGoesBackWithoutAPause() throws IOException {
+    String group = "identity/group/name/same-id";
+    vault.write(group, "{'policies':'a'}");
+    String from = vault.snapshot();
+    vault.write(group, "{'policies':'a,b'}");
+    Path line = Files.writeString(vault.file("group.txt"), "~ " + group + "\n");
+
+    assertThat(output(vault.undo(from, vault.snapshot(), "--paths", line.toString()), 0))
+        .doesNotContain("Pausing");
+    assertThat(Json.texts(vault.read(group), "policies")).containsExactly("a");
   }
 
   @Test
@@ -118,49 +145,71 @@ final class UndoIT {
     assertThat(vault.read("sys/quotas/rate-limit/one", "path")).isEqualTo("auth/one/");
   }
 
-  @Test
-  void laterWorkOnIdentitiesIsNeitherLostNorHidesDamage() {
-    List<String> people = List.of("rejoins", "locked-out");
-    people.forEach(name -> vault.write("auth/userpass/users/" + name, PASSWORD));
-    people.forEach(name -> vault.alias(vault.identity("entity", name, "{}"), userpass, name));
-    vault.identity("group", "edited", "{'member_entity_ids':'%s'}", vault.id("entity", "rejoins"));
-    vault.identity("group", "new-id", "{}");
-    String from = vault.snapshot();
-    vault.delete(
-        "identity/entity/name/rejoins",
-        "identity/entity/name/locked-out",
-        "identity/group/name/new-id");
-    vault.identity("group", "new-id", "{}");
-    String to = vault.snapshot();
-    vault.write("identity/group/name/edited", "{'policies':'later'}");
-    vault.write("identity/group/name/new-id", "{'policies':'later'}");
-    vault.write(
-        "identity/entity/id/"
-            + vault
-                .logIn("auth/userpass/login/locked-out", PASSWORD)
-                .get("entity_id")
-                .getAsString(),
-        "{'disabled':true}");
+  /** Entities and a group are deleted, and people work on identities before the undo. */
+  @Nested
+  final class LaterWorkOnIdentities {
+    private static String from;
+    private static Result ofTheNewGroup;
+    private static Result ofTheRest;
 
-    assertThat(output(vault.undo(from, to, "--path", "identity/group/name/new-id"), 3))
-        .contains("Conflicts", "the accident created a new one, and that was edited");
-    assertThat(output(vault.undo(from, to, "--exclude", "identity/group/name/new-id"), 3))
-        .contains("it doesn't get its old alias")
-        .doesNotContain("Undone.");
-    assertThat(output(vault.recover(from, "identity/entity/name/locked-out"), 3))
-        .contains("belongs to the disabled entity");
+    @BeforeAll
+    static void undoTheAccident() {
+      List<String> people = List.of("rejoins", "locked-out");
+      people.forEach(name -> vault.write("auth/userpass/users/" + name, PASSWORD));
+      people.forEach(name -> vault.alias(vault.identity("entity", name, "{}"), userpass, name));
+      vault.identity(
+          "group", "edited", "{'member_entity_ids':'%s'}", vault.id("entity", "rejoins"));
+      vault.identity("group", "new-id", "{}");
+      from = vault.snapshot();
+      vault.delete(
+          "identity/entity/name/rejoins",
+          "identity/entity/name/locked-out",
+          "identity/group/name/new-id");
+      vault.identity("group", "new-id", "{}");
+      String to = vault.snapshot();
+      vault.write("identity/group/name/edited", "{'policies':'later'}");
+      vault.write("identity/group/name/new-id", "{'policies':'later'}");
+      vault.write(
+          "identity/entity/id/"
+              + vault
+                  .logIn("auth/userpass/login/locked-out", PASSWORD)
+                  .get("entity_id")
+                  .getAsString(),
+          "{'disabled':true}");
 
-    assertThat(
-            Json.texts(vault.logIn("auth/userpass/login/rejoins", PASSWORD), "identity_policies"))
-        .containsExactly("later");
-    assertThatThrownBy(() -> vault.logIn("auth/userpass/login/locked-out", PASSWORD))
-        .hasMessageContaining("403");
+      ofTheNewGroup = vault.undo(from, to, "--path", "identity/group/name/new-id");
+      ofTheRest = vault.undo(from, to, "--exclude", "identity/group/name/new-id");
+    }
+
+    @Test
+    void newGroupThatWasEditedIsAConflict() {
+      assertThat(output(ofTheNewGroup, 3))
+          .contains("Conflicts", "the accident created a new one, and that was edited");
+    }
+
+    @Test
+    void entityJoinsItsEditedGroupAgain() {
+      assertThat(
+              Json.texts(vault.logIn("auth/userpass/login/rejoins", PASSWORD), "identity_policies"))
+          .containsExactly("later");
+    }
+
+    @Test
+    void userWhoWasLockedOutLaterStaysLockedOut() {
+      assertThat(output(ofTheRest, 3))
+          .contains("it doesn't get its old alias")
+          .doesNotContain("Undone.");
+      assertThat(output(vault.recover(from, "identity/entity/name/locked-out"), 3))
+          .contains("belongs to the disabled entity");
+      assertThatThrownBy(() -> vault.logIn("auth/userpass/login/locked-out", PASSWORD))
+          .hasMessageContaining("403");
+    }
   }
 
   @Test
   @Tag("openbao-only")
   void whatIsNotBackIsListed() {
-    secret("busy", "old");
+
     vault.write("busy/raced", "{'value':'old'}");
     String from = vault.snapshot();
     vault.write("busy/raced", "{'value':'accident'}");

@@ -429,23 +429,24 @@ final class UndoLaterWorkIT {
   }
 
   @Test
-  void conflictNamesTheLaterEditAndSparesTheFolderWithItsName() {
-    vault.enable("odd", "kv1");
+  void conflictNamesTheLaterEdit() {
     String role = "auth/approle/role/mixed";
     vault.write(role, "{}");
-    List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'old'}"));
-    String[] accident =
-        around(() -> {
-          vault.write(role, "{'secret_id_bound_cidrs':'127.0.0.0/8'}");
-          vault.write("odd/app", "{'a':'accident'}");
-        });
+    String[] accident = around(() -> vault.write(role, "{'secret_id_bound_cidrs':'127.0.0.0/8'}"));
     vault.write(role, "{'bind_secret_id':false}");
-    List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'later'}"));
 
     assertThat(output(vault.undo(with(accident, "--path", role)), 3))
         .contains("that edit has changed bind_secret_id");
-    String output = output(vault.undo(with(accident, "--path", "odd/")), 3);
+  }
 
+  @Test
+  void commandForAConflictSparesTheFolderWithItsName() {
+    vault.enable("odd", "kv1");
+    List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'old'}"));
+    String[] accident = around(() -> vault.write("odd/app", "{'a':'accident'}"));
+    List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'later'}"));
+
+    String output = output(vault.undo(with(accident, "--path", "odd/")), 3);
     assertThat(output).contains("once all else in odd/app/ is undone");
     output(takeBackAnyway(output), 0);
     assertThat(Stream.of("odd/app", "odd/app/db").map(path -> vault.read(path, "a")))
