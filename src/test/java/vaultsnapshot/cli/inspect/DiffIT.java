@@ -21,11 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.cli.CommandLineProcess;
@@ -52,7 +49,6 @@ import vaultsnapshot.support.servers.Product;
  * property {@code seed}.
  */
 @Tag("both-products")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DiffIT {
 
   private static final String BUCKET = "diff";
@@ -64,6 +60,12 @@ final class DiffIT {
   private static List<String> keys;
   private static List<String> firstHalf;
   private static List<String> secondHalf;
+
+  /** One test rekeys the cluster. The stored snapshots still need the first keys. */
+  private static List<String> presentKeys;
+
+  private static Result comparisonWithCluster;
+  private static int objectsAfterComparison;
 
   @BeforeAll
   static void damage() {
@@ -86,6 +88,12 @@ final class DiffIT {
     secondHalf = incident.damage(incident.remaining());
     incident.ordinaryWork();
     store("15");
+
+    // Some tests change the cluster and the bucket.
+    presentKeys = keys;
+    comparisonWithCluster = diff("13.snap");
+    objectsAfterComparison =
+        LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount();
   }
 
   @AfterAll
@@ -125,9 +133,8 @@ final class DiffIT {
 
   @Test
   void runningClusterIsComparedAndNothingIsStored() {
-    assertThat(lines(diff("13.snap"))).containsExactlyInAnyOrderElementsOf(allDamages());
-    assertThat(LocalAws.shared().s3().listObjectsV2(list -> list.bucket(BUCKET)).keyCount())
-        .isEqualTo(4);
+    assertThat(lines(comparisonWithCluster)).containsExactlyInAnyOrderElementsOf(allDamages());
+    assertThat(objectsAfterComparison).isEqualTo(4);
   }
 
   @Test
@@ -175,7 +182,11 @@ final class DiffIT {
     assertThat(linesAt("totp")).containsExactly("- totp/ engine with 2 entries");
     assertThat(linesAt("totp/keys/phone")).containsExactly("- totp/keys/phone");
     assertThat(linesAt("totp/keys/never")).isEmpty();
+  }
 
+  @Test
+  @Tag("openbao-only")
+  void partOfANameSelectsNothing() {
     Result partOfName = diff("13.snap", "15.snap", "--path", "kv2/victim/ne");
     assertThat(partOfName.out()).isEmpty();
     assertThat(partOfName.err())
@@ -189,7 +200,11 @@ final class DiffIT {
     assertThat(lines(result))
         .contains("- auth/approle/role/mailer with 2 secret IDs")
         .hasSameSizeAs(allDamages().stream().filter(line -> line.contains("team/child/")).toList());
+  }
 
+  @Test
+  @Tag("openbao-only")
+  void unknownNamespaceIsRefused() {
     Result mistyped = run(Map.of("VAULT_NAMESPACE", "teem"), keys, "13.snap", "15.snap");
     assertThat(mistyped.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(mistyped.err()).contains("has no namespace 'teem'");
@@ -209,11 +224,20 @@ final class DiffIT {
     assertThat(result.err())
         .startsWith("Downloading 4 snapshots (")
         .contains("snapshot 4 of 4", "vault-snapshot diff s3://diff/prod/2025");
+  }
 
+  @Test
+  @Tag("openbao-only")
+  void historyOfAPathShowsItsChange() {
     String line = "~ kv2/victim/new version 1 -> 2";
     assertThat(lines(diff("--since", "2025-12-24T14:00Z", "--path", "kv2/victim/new")))
         .hasSize(3)
         .contains(row(firstHalf.contains(line) ? "14" : "15", List.of(line)) + " " + line);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void jsonOfTheHistoryHasTheChanges() {
     JsonObject json = Json.object(diff("--since", "2025-12-24T15:00Z", "--json").out()).get();
     assertThat(Json.objects(json, "intervals"))
         .singleElement()
@@ -230,21 +254,15 @@ final class DiffIT {
 
     Result result = run(Map.of("CLUSTER_NAME", "damaged"), keys, "--since", "2025-12-24");
 
-    LocalAws.shared()
-        .s3()
-        .listObjectsV2(list -> list.bucket(BUCKET).prefix("damaged/"))
-        .contents()
-        .forEach(object ->
-            LocalAws.shared().s3().deleteObject(it -> it.bucket(BUCKET).key(object.key())));
     assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.DAMAGED);
     assertThat(result.err()).contains("Left out: damaged/20251224T140000Z.snap");
     assertThat(lines(result)).hasSize(2).contains(row("15", allDamages()));
   }
 
-  /** No request of the API leaves such a state. It changes the cluster, so it comes late. */
+  /** No request of the API leaves such a state. */
   @Test
-  @Order(Integer.MAX_VALUE - 1)
   void recordsThatVanishAloneAreShown() {
+    admin.snapshot(folder.resolve("intact.snap"));
     String kv = "sys/raw/logical/" + uuid("upgraded") + "/";
     kv += admin.list(kv).getFirst();
     String version = kv + "versions/" + admin.list(kv + "versions/").getFirst();
@@ -255,7 +273,7 @@ final class DiffIT {
     admin.put("sys/raw/logical/no-engine/a", Json.of("value", Incident.CANARY));
     admin.put("sys/raw/core/news", Json.of("value", Incident.CANARY));
 
-    Result result = diff("15.snap");
+    Result result = diffWithCluster("intact.snap");
 
     assertThat(lines(result).stream().map(line -> line.replaceAll("/[-0-9a-f/]{36,}", "/*/")))
         .containsExactly(
@@ -268,22 +286,28 @@ final class DiffIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
-  void rotationAndRekeyAreNotesAndNeedOnlyTheNewKeys() {
-    admin.snapshot(folder.resolve("old-keys.snap"));
+  void rotationIsANote() {
+    admin.snapshot(folder.resolve("before-rotation.snap"));
     admin.post("sys/rotate");
-    Result rotated = diff("old-keys.snap");
+
+    Result rotated = diffWithCluster("before-rotation.snap");
+
     assertThat(rotated.out()).isEmpty();
     assertThat(rotated.err())
         .contains("key was rotated")
         .doesNotContain("rekeyed", "records of the");
+  }
 
-    List<String> newKeys = rekey();
+  @Test
+  void rekeyIsANoteAndNeedsOnlyTheNewKeys() {
+    admin.snapshot(folder.resolve("old-keys.snap"));
+    admin.post("sys/rotate");
+    presentKeys = rekey();
     admin.snapshot(folder.resolve("new-keys.snap"));
     for (Result result :
         List.of(
-            run(Map.of(), newKeys, "old-keys.snap"),
-            run(Map.of(), newKeys, "old-keys.snap", "new-keys.snap"))) {
+            run(Map.of(), presentKeys, "old-keys.snap"),
+            run(Map.of(), presentKeys, "old-keys.snap", "new-keys.snap"))) {
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(result.out()).isEmpty();
       assertThat(result.err()).contains("was rekeyed", "key was rotated");
@@ -294,7 +318,7 @@ final class DiffIT {
     String path = Product.chosen() == Product.VAULT ? "sys/rekey/" : "sys/rotate/root/";
     JsonObject answer =
         content(admin.post(path + "init", Json.of("secret_shares", 1, "secret_threshold", 1)));
-    for (String key : keys) {
+    for (String key : presentKeys) {
       answer =
           content(admin.post(path + "update", Json.of("key", key, "nonce", answer.get("nonce"))));
     }
@@ -373,6 +397,12 @@ final class DiffIT {
         .lines()
         .map(line -> line.replaceAll(" +", " ").replaceFirst(",? at [-\\dT:Z]+$", ""))
         .toList();
+  }
+
+  private static Result diffWithCluster(String snapshot) {
+    Result result = run(Map.of(), presentKeys, snapshot);
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return result;
   }
 
   /** Standard input has the keys only once. */

@@ -62,6 +62,9 @@ final class OpenIT {
   private static Running opened;
   private static BaoApi admin;
 
+  /** The logins of the tests add leases. */
+  private static List<String> leasesAtTheStart;
+
   @BeforeAll
   static void open() throws IOException {
     OTHER_SYSTEMS.start(OpenIT::answer);
@@ -83,6 +86,7 @@ final class OpenIT {
         cli(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "production"))
             .start(original.keys().unsealKeys(), "open", "newest");
     admin = opened.awaitTemporaryServer();
+    leasesAtTheStart = admin.list("sys/leases/lookup/");
   }
 
   private static void writeVersions(BaoApi api) {
@@ -175,7 +179,7 @@ final class OpenIT {
             "Could contact other systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
             "also with those that were deleted since")
         .contains("production, 2026-12-17T06:00:00Z, is open.");
-    assertThat(admin.list("sys/leases/lookup/")).isEmpty();
+    assertThat(leasesAtTheStart).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);
   }
 

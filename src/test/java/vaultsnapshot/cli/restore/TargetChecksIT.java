@@ -21,12 +21,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
@@ -45,9 +42,11 @@ import vaultsnapshot.support.servers.Product;
 /**
  * Each check of the target, on each way to restore. The two Vaults have the same transit seal, so a
  * restore between them is plain, unless the user may use the seal's key too.
+ *
+ * <p>The restores replace the clusters' data, so the set-up runs all commands, and the tests check
+ * their results.
  */
 @Tag("vault")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TargetChecksIT {
   private static final String TRANSIT = "VAULT_TRANSIT_SEAL_";
 
@@ -69,7 +68,16 @@ final class TargetChecksIT {
   private static String ofOldVault;
   private static String ofNewVault;
 
-  private static Optional<Result> upgrade = Optional.empty();
+  private static List<DynamicTest> checks;
+  private static Result upgrade;
+  private static Optional<Integer> statusOfCorrectedPolicy;
+  private static Rollback rollback;
+  private static String nonVoter;
+  private static Result moveToOpenBao;
+
+  /** The results of commands for the old Vault, with data that the new one has written. */
+  private record Rollback(
+      Result recover, Result restore, Result backup, Result planForBackup, Result openOfBackup) {}
 
   private enum Way {
     PLAIN,
@@ -111,6 +119,12 @@ final class TargetChecksIT {
     oldVault.admin().delete("sys/auth/userpass");
     oldVault.admin().delete("sys/mounts/two");
     addLargeMount(oldVault, "three");
+
+    checks = runChecks();
+    upgrade();
+    rollback = rollBack();
+    // This deletes the transit key, which both Vaults need.
+    moveToOpenBao = moveToOpenBao();
   }
 
   @AfterAll
@@ -118,99 +132,107 @@ final class TargetChecksIT {
     Stream.of(oldVault, newVault, openBao).filter(Objects::nonNull).forEach(LocalCluster::close);
   }
 
-  /** The compiler demands that each check has a case for each way. */
   @TestFactory
-  @Order(1)
-  Stream<DynamicTest> eachCheckAppliesToEachWayOrSaysWhyNot() {
-    List<Map.Entry<String, Function<Way, Case>>> checks =
+  List<DynamicTest> eachCheckAppliesToEachWayOrSaysWhyNot() {
+    return checks;
+  }
+
+  /** The compiler demands that each check has a case for each way. */
+  private static List<DynamicTest> runChecks() {
+    Result newerData = plain(oldVault, ofNewVault);
+    List<Map.Entry<String, Function<Way, Case>>> all =
         List.of(
             Map.entry("permission", TargetChecksIT::permission),
-            Map.entry("version", TargetChecksIT::version),
-            Map.entry("mount table", TargetChecksIT::mountTable),
+            Map.entry("version", way -> version(way, newerData)),
+            Map.entry("mount table", way -> mountTable(way, newerData)),
             Map.entry("non-voters", TargetChecksIT::nonVoters),
             Map.entry("seal", TargetChecksIT::seal),
-            Map.entry("key version", TargetChecksIT::keyVersion));
+            Map.entry("key version", way -> keyVersion(way, newerData)));
     List<DynamicTest> tests = new ArrayList<>();
-    for (Map.Entry<String, Function<Way, Case>> check : checks) {
+    for (Map.Entry<String, Function<Way, Case>> check : all) {
       for (Way way : Way.values()) {
         if (check.getValue().apply(way) instanceof Applies(Executable test)) {
           tests.add(DynamicTest.dynamicTest(check.getKey() + ", " + way, test));
         }
       }
     }
-    return tests.stream();
+    return tests;
   }
 
   private sealed interface Case {}
 
   private record Applies(Executable test) implements Case {}
 
-  /** Its test changes a cluster that the other cases need. */
-  private record TestedLater(String where) implements Case {}
+  /** It needs a real restore, and has a test of its own. */
+  private record TestedElsewhere(String where) implements Case {}
 
   private record CannotFail(String reason) implements Case {}
+
+  private static Case refused(Result result, String reason) {
+    return new Applies(() -> assertRefused(result, reason));
+  }
+
+  private static Case warned(Result result, String... texts) {
+    return new Applies(() -> assertThat(succeed(result).out()).contains(texts));
+  }
 
   private static Case permission(Way way) {
     return switch (way) {
       case PLAIN, REWRITTEN, PAUSE ->
-          new Applies(() -> {
-            Map<String, String> limited = Map.of("VAULT_TOKEN", tokenThatCantRestore());
-            assertRefused(dryRunOnOldVault(way, limited), "sys/storage/raft/snapshot");
-          });
+          refused(
+              dryRunOnOldVault(way, Map.of("VAULT_TOKEN", tokenThatCantRestore())),
+              "sys/storage/raft/snapshot");
       case OPEN -> new CannotFail("The command has the root token of its own server.");
     };
   }
 
-  private static Case version(Way way) {
+  private static Case version(Way way, Result newerData) {
     return switch (way) {
       case PLAIN ->
           new Applies(() ->
-              assertThat(succeed(plain(oldVault, ofNewVault)).out())
+              assertThat(succeed(newerData).out())
                   .containsPattern("data of Vault 2.*runs the older Vault 1.19.0"));
       case REWRITTEN ->
-          new Applies(() ->
-              assertRefused(
-                  rewritten(oldVault, ofNewVault), "runs Vault 1.19.0. Upgrade the cluster"));
+          refused(rewritten(oldVault, ofNewVault), "runs Vault 1.19.0. Upgrade the cluster");
       case PAUSE ->
-          new TestedLater(
-              "It needs one cluster with both versions: newerDataIsNamedAfterARollback.");
+          new TestedElsewhere("It needs one cluster with both versions: pauseRefusesNewerData.");
       case OPEN ->
-          new Applies(() ->
-              assertRefused(
-                  open(InstalledTools.oldVault(), newVault, ofNewVault), "Install Vault 2."));
+          refused(open(InstalledTools.oldVault(), newVault, ofNewVault), "Install Vault 2.");
     };
   }
 
-  private static Case mountTable(Way way) {
+  private static Case mountTable(Way way, Result newerData) {
     return switch (way) {
-      case PLAIN ->
-          new Applies(() ->
-              assertThat(succeed(plain(oldVault, ofNewVault)).out())
-                  .contains("at most 1,048,576 in one entry", "max_entry_size"));
-      case REWRITTEN ->
-          new Applies(() -> {
-            assertRefused(rewritten(oldVault, ofOpenBao), "Set max_entry_size");
-            assertThat(succeed(rewritten(newVault, ofOpenBao)).out())
-                .doesNotContain("max_entry_size");
-          });
-      case PAUSE ->
-          new Applies(
-              () -> assertRefused(pause(Map.of(), "two/", "--whole"), "Set max_entry_size"));
-      case OPEN -> new Applies(() -> succeed(open(Product.VAULT.program(), openBao, ofOpenBao)));
+      case PLAIN -> warned(newerData, "at most 1,048,576 in one entry", "max_entry_size");
+      case REWRITTEN -> {
+        Result defaultLimit = rewritten(oldVault, ofOpenBao);
+        Result higherLimit = rewritten(newVault, ofOpenBao);
+        yield new Applies(() -> {
+          assertRefused(defaultLimit, "Set max_entry_size");
+          assertThat(succeed(higherLimit).out()).doesNotContain("max_entry_size");
+        });
+      }
+      case PAUSE -> refused(pause(Map.of(), "two/", "--whole"), "Set max_entry_size");
+      case OPEN -> {
+        Result opened = open(Product.VAULT.program(), openBao, ofOpenBao);
+        yield new Applies(() -> succeed(opened));
+      }
     };
   }
 
   private static Case nonVoters(Way way) {
     return switch (way) {
-      case PLAIN ->
-          new Applies(() -> {
-            assertThat(succeed(plain(openBao, ofOpenBao)).out()).doesNotContain("non-voters");
-            String standby = openBao.standbys().getFirst().id();
-            openBao.admin().post("sys/storage/raft/demote", Json.of("server_id", standby));
-            assertThat(succeed(plain(openBao, ofOpenBao)).out())
-                .contains("gain or lose their vote: " + standby);
-          });
-      case REWRITTEN -> new TestedLater("The target keeps its list: moveKeepsTheNonVoters.");
+      case PLAIN -> {
+        Result sameVoters = plain(openBao, ofOpenBao);
+        nonVoter = openBao.standbys().getFirst().id();
+        openBao.admin().post("sys/storage/raft/demote", Json.of("server_id", nonVoter));
+        Result otherVoters = plain(openBao, ofOpenBao);
+        yield new Applies(() -> {
+          assertThat(succeed(sameVoters).out()).doesNotContain("non-voters");
+          assertThat(succeed(otherVoters).out()).contains("gain or lose their vote: " + nonVoter);
+        });
+      }
+      case REWRITTEN -> new TestedElsewhere("The target keeps its list: moveKeepsTheNonVoters.");
       case PAUSE -> new CannotFail("The list comes from a fresh snapshot.");
       case OPEN -> new CannotFail("The server has one node.");
     };
@@ -218,98 +240,96 @@ final class TargetChecksIT {
 
   private static Case seal(Way way) {
     return switch (way) {
-      case PLAIN, REWRITTEN, PAUSE ->
-          new Applies(() -> {
-            succeed(dryRunOnOldVault(way, Map.of()));
-            // Only the cluster's own token stops working.
-            new BaoSetup(openBao.admin()).policy("seal", sealPolicy("deny"));
-            try {
-              assertRefused(dryRunOnOldVault(way, Map.of()), "can use its seal");
-            } finally {
-              new BaoSetup(openBao.admin()).policy("seal", sealPolicy("update"));
-            }
-          });
+      case PLAIN, REWRITTEN, PAUSE -> {
+        Result allowed = dryRunOnOldVault(way, Map.of());
+        // Only the cluster's own token stops working.
+        new BaoSetup(openBao.admin()).policy("seal", sealPolicy("deny"));
+        Result denied = dryRunOnOldVault(way, Map.of());
+        new BaoSetup(openBao.admin()).policy("seal", sealPolicy("update"));
+        yield new Applies(() -> {
+          succeed(allowed);
+          assertRefused(denied, "can use its seal");
+        });
+      }
       case OPEN -> new CannotFail("The server has an unseal key.");
     };
   }
 
-  private static Case keyVersion(Way way) {
+  private static Case keyVersion(Way way, Result newerData) {
     return switch (way) {
-      case PLAIN ->
-          new Applies(() ->
-              assertThat(succeed(plain(oldVault, ofNewVault)).out())
-                  .contains("needs an old version of the seal's key (transit/v1)"));
+      case PLAIN -> warned(newerData, "needs an old version of the seal's key (transit/v1)");
       case REWRITTEN, PAUSE, OPEN -> new CannotFail("The target's seal encrypts the root key.");
     };
   }
 
   @Test
-  @Order(2)
   void policyThatTheNewerVersionRefusesIsNoSuccess() {
-    Result moved = upgrade();
-
-    assertThat(moved.exitCode()).as(moved.out() + moved.err()).isEqualTo(ExitCode.FAILED);
-    assertThat(moved.out())
+    assertThat(upgrade.exitCode()).as(upgrade.out() + upgrade.err()).isEqualTo(ExitCode.FAILED);
+    assertThat(upgrade.out())
         .contains("clients can't use all of it", "Broken    sys/policies/acl/twice: ")
         .doesNotContain("acl/default", "Not all policies");
-    // The advice works.
-    new BaoSetup(newVault.admin()).policy("twice", "path \"kv/*\" { capabilities = [\"read\"] }");
-    newVault.admin().get("sys/policies/acl/twice");
+    assertThat(statusOfCorrectedPolicy).as("the advice works").hasValue(200);
   }
 
   @Test
-  @Order(3)
-  void newerDataIsNamedAfterARollback() {
-    upgrade();
+  void pauseRefusesNewerData() {
+    assertRefused(rollback.recover(), "The snapshot comes from Vault 2.");
+  }
+
+  @Test
+  void newerDataIsNamedBeforeAndAfterARollback() {
+    assertThat(succeed(rollback.restore()).out())
+        .containsSubsequence("runs the older Vault 1.19.0", "Restored.", "runs the older Vault");
+  }
+
+  /** The data names the newer version from now on, but a backup knows which one took it. */
+  @Test
+  void backupAfterARollbackCountsAsDataOfTheOlderVersion() {
+    succeed(rollback.backup());
+    assertThat(succeed(rollback.planForBackup()).out()).doesNotContain("the older");
+    succeed(rollback.openOfBackup());
+  }
+
+  @Test
+  void moveKeepsTheNonVoters() throws IOException {
+    succeed(moveToOpenBao);
+    try (InputStream after = Files.newInputStream(Path.of(snapshot(openBao, "moved")))) {
+      assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(nonVoter);
+    }
+  }
+
+  /**
+   * Moves the old Vault's data into the new one, and corrects the policy as the command advises.
+   */
+  private static void upgrade() {
+    upgrade = cli(newVault, transit()).run(move(ofOldVault));
+    new BaoSetup(newVault.admin()).policy("twice", "path \"kv/*\" { capabilities = [\"read\"] }");
+    statusOfCorrectedPolicy = newVault.admin().statusOf("sys/policies/acl/twice");
+  }
+
+  /** After the move, both clusters have the same keyring, as before and after an upgrade. */
+  private static Rollback rollBack() {
     newVault.admin().post("sys/auth/later", Json.of("type", "userpass"));
     String upgraded = snapshot(newVault, "upgraded");
-
-    // After the move, both clusters have the same keyring, as before and after an upgrade.
-    assertRefused(
-        cli(oldVault, transit()).run("recover", "auth/later/", "--snapshot", upgraded, "--dry-run"),
-        "The snapshot comes from Vault 2.");
-
-    Result restored = succeed(cli(oldVault, Map.of()).run(move(upgraded)));
-    assertThat(restored.out())
-        .containsSubsequence("runs the older Vault 1.19.0", "Restored.", "runs the older Vault");
-
-    // The data names the newer version from now on, but a backup knows which one took it.
     LocalAws.shared().createBucket("rolled-back");
     CommandRunner cli =
         cli(oldVault, Map.of("SNAPSHOT_BUCKET", "rolled-back", "CLUSTER_NAME", "prod"));
-    succeed(cli.run("snapshot"));
-    assertThat(succeed(cli.run("restore", "newest", "--dry-run")).out())
-        .doesNotContain("the older");
     Map<String, String> withTransit = new HashMap<>(cli.variables());
     withTransit.putAll(transit());
-    succeed(
+    return new Rollback(
+        cli(oldVault, transit()).run("recover", "auth/later/", "--snapshot", upgraded, "--dry-run"),
+        cli(oldVault, Map.of()).run(move(upgraded)),
+        cli.run("snapshot"),
+        cli.run("restore", "newest", "--dry-run"),
         CommandLineProcess.withServer(InstalledTools.oldVault(), folder, withTransit)
             .run("open", "newest", "--", "true"));
   }
 
-  @Test
-  @Order(4)
-  void moveKeepsTheNonVoters() throws IOException {
-    String standby = openBao.standbys().getFirst().id();
-    openBao
-        .admin()
-        .call("POST", "sys/storage/raft/demote", Optional.of(Json.of("server_id", standby)));
+  private static Result moveToOpenBao() {
     List<String> keys = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
     keys.addAll(unsealKeys(openBao));
-
-    succeed(
-        cli(openBao, Map.of())
-            .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString())));
-
-    try (InputStream after = Files.newInputStream(Path.of(snapshot(openBao, "moved")))) {
-      assertThat(SnapshotOrigin.readBeginning(after).nonVoters()).containsExactly(standby);
-    }
-  }
-
-  /** Moves the old Vault's data into the new one, unless another test has done that. */
-  private static Result upgrade() {
-    upgrade = upgrade.or(() -> Optional.of(cli(newVault, transit()).run(move(ofOldVault))));
-    return upgrade.orElseThrow();
+    return cli(openBao, Map.of())
+        .answer(keys, move(OpenableSnapshots.file("snapshot.snap").toString()));
   }
 
   private static Result dryRunOnOldVault(Way way, Map<String, String> variables) {
