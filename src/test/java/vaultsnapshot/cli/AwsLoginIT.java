@@ -35,6 +35,7 @@ final class AwsLoginIT {
       <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>
       </Credentials></AssumeRoleResult></AssumeRoleResponse>
       """;
+  private static final String KEYS = "AWS_ACCESS_KEY_ID=SHELL AWS_SECRET_ACCESS_KEY=s ";
   private static final String NO_STACKS = "<Response><Result></Result></Response>";
   private static final String HOST_ROLE_PATH = "/host-role";
   private static final String HOST_ROLE =
@@ -126,19 +127,25 @@ final class AwsLoginIT {
         : new MockResponse.Builder().code(403).body(DENIED).build();
   }
 
-  @Test
-  void profileIsChosenAsSamChoosesIt() throws Exception {
-    String keys = "AWS_ACCESS_KEY_ID=SHELL AWS_SECRET_ACCESS_KEY=s ";
+  @ParameterizedTest
+  @CsvSource({
+    "AWS_PROFILE=one AWS_DEFAULT_PROFILE=two, list, TWO eu-west-2 s3",
+    KEYS + "AWS_PROFILE=one, list, SHELL eu-west-1 s3",
+    KEYS + "AWS_PROFILE=one, list --profile two, TWO eu-west-2 s3",
+    KEYS + ", --profile two --region us-east-1 list, TWO us-east-1 s3"
+  })
+  void profileIsChosenAsSamChoosesIt(String before, String command, String signature)
+      throws Exception {
+    assertThat(signedBy(before, command)).containsOnly(signature);
+  }
 
-    assertThat(signedBy("AWS_PROFILE=one AWS_DEFAULT_PROFILE=two", "list"))
-        .containsOnly("TWO eu-west-2 s3");
-    assertThat(signedBy(keys + "AWS_PROFILE=one", "list")).containsOnly("SHELL eu-west-1 s3");
-    assertThat(signedBy(keys + "AWS_PROFILE=one", "list --profile two"))
-        .containsOnly("TWO eu-west-2 s3");
-
-    assertThat(signedBy(keys, "--profile two --region us-east-1 list"))
-        .containsOnly("TWO us-east-1 s3");
-
+  @ParameterizedTest
+  @CsvSource({
+    KEYS + "AWS_PROFILE=two, check, ONE us-east-2 cloudformation",
+    KEYS + ", check --profile two --region us-west-2, TWO us-west-2 cloudformation"
+  })
+  void onlyOptionsWinOverSamconfig(String before, String command, String signature)
+      throws Exception {
     Files.writeString(
         folder.resolve("samconfig.toml"),
         """
@@ -147,10 +154,7 @@ final class AwsLoginIT {
         profile = "one"
         region = "us-east-2"
         """);
-    assertThat(signedBy(keys + "AWS_PROFILE=two", "check"))
-        .containsOnly("ONE us-east-2 cloudformation");
-    assertThat(signedBy(keys, "check --profile two --region us-west-2"))
-        .containsOnly("TWO us-west-2 cloudformation");
+    assertThat(signedBy(before, command)).containsOnly(signature);
   }
 
   @Test
@@ -159,8 +163,18 @@ final class AwsLoginIT {
         .contains(
             "The AWS profile 'onne' of AWS_PROFILE doesn't exist. Your profiles are: admin, one, ",
             "exit 2");
+    assertThat(signatures).isEmpty();
+  }
+
+  @Test
+  void misspelledProfileOptionIsNamed() throws Exception {
     assertThat(run("", "status --profile tow --region eu-west-1", ""))
         .contains("'tow' of --profile doesn't exist", "exit 2");
+    assertThat(signatures).isEmpty();
+  }
+
+  @Test
+  void secretInThePlaceOfAProfileIsNotShown() throws Exception {
     assertThat(run("", "list --profile hvs.CAESIcanaryx7Qk9LmNp2RsT4uVw", ""))
         .contains("exit 2")
         .doesNotContain("canary");
@@ -177,7 +191,10 @@ final class AwsLoginIT {
     assertThat(signatures)
         .startsWith("ONE eu-west-3 sts", "ROLE eu-west-3 s3")
         .containsOnlyOnce("ONE eu-west-3 sts");
+  }
 
+  @Test
+  void wrongMfaCodeIsNamed() throws Exception {
     assertThat(run("", "list --profile admin", "654321"))
         .containsOnlyOnce("Enter the")
         .contains("Check the MFA code")

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -31,12 +33,17 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
 
 /** Runs the packaged command line with a real OpenBao and a local S3. */
 final class CommandLineIT {
   private static final String VAULT = "src/test/resources/vault-1.21.4/snapshot.snap";
+
+  private static final String OF_PROD = "prod/20201122T020000Z.snap";
+  private static final String OF_TEST = "test/20201122T020000Z.snap";
 
   @TempDir private static Path folder;
   private static LocalCluster openBao;
@@ -57,15 +64,9 @@ final class CommandLineIT {
 
   @Test
   @Tag("both-products")
-  void snapshotIsListedVerifiedAndRestored() throws IOException {
-    Map<String, String> environment = new HashMap<>(environment("prod"));
-    environment.put("VAULT_ADDR", openBao.vaultAddress());
-    environment.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
-    environment.put("VAULT_TOKEN", openBao.keys().rootToken());
-    CommandRunner cli = new CommandRunner(environment);
-
+  void packagedCommandTakesASnapshot() {
     Result taken =
-        new CommandLineProcess(folder, environment)
+        new CommandLineProcess(folder, cli("packaged").variables())
             .run("snapshot", "--label", "before-upgrade", "--json");
     assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
     JsonObject receipt = json(taken);
@@ -74,7 +75,12 @@ final class CommandLineIT {
         .startsWith(Machine.isLinuxOnX86() ? "AmazonCorrettoCryptoProvider" : "SUN");
     assertThat(taken.err()).contains("\"stage\":\"transfer\"");
     assertThat(taken.out() + taken.err()).doesNotContain(openBao.keys().rootToken());
-    String key = receipt.get("key").getAsString();
+  }
+
+  @Test
+  void snapshotIsListed() {
+    CommandRunner cli = cli("listed");
+    String key = backUp(cli);
 
     Result listed = cli.run("list");
     assertThat(listed.exitCode()).isEqualTo(ExitCode.SUCCESS);
@@ -83,6 +89,14 @@ final class CommandLineIT {
     assertThat(snapshots.get(0).getAsJsonObject().get("key").getAsString()).isEqualTo(key);
     assertThat(json(cli.run("list", "--json", "--since", "2999-01-01")).get("total").getAsInt())
         .isZero();
+  }
+
+  @Test
+  @Tag("both-products")
+  void verificationAgreesWithTheReceipt() {
+    CommandRunner cli = cli("verified");
+    JsonObject receipt = json(cli.run("snapshot", "--json"));
+    String key = receipt.get("key").getAsString();
 
     assertThat(cli.run("verify").out()).startsWith("good  " + key);
     JsonObject verified = json(cli.run("verify", "--json", key));
@@ -91,22 +105,25 @@ final class CommandLineIT {
     for (String field : List.of("sha256", "raftIndex", "entries")) {
       assertThat(content.get(field)).isEqualTo(receipt.get(field));
     }
+  }
 
-    checkRestore(cli, key);
-
-    assertThat(cli.run("verify", "newest").out())
-        .as("skips the backup that the restore took")
-        .startsWith("good  " + key);
-
-    String otherCluster = "prod/20200101T000000Z.snap";
+  @Test
+  void planShowsTheAgeOfTheData() {
+    CommandRunner cli = cli("renamed");
+    String key = backUp(cli);
+    String oldName = "renamed/20200101T000000Z.snap";
     s3().copyObject(copy ->
-        copy.sourceBucket(bucket)
-            .sourceKey(key)
-            .destinationBucket(bucket)
-            .destinationKey(otherCluster));
-    assertThat(cli.run("restore", otherCluster).out())
+        copy.sourceBucket(bucket).sourceKey(key).destinationBucket(bucket).destinationKey(oldName));
+    assertThat(cli.run("restore", oldName).out())
         .as("the age of the data, not of the name")
         .containsPattern("Taken .* \\(0 h \\d+ min ago\\)");
+  }
+
+  @Test
+  void twoClustersInOneFolderAreNamed() {
+    CommandRunner cli = cli("mixed");
+    String key = backUp(cli);
+    String otherCluster = "mixed/20200101T000000Z.snap";
     s3().copyObject(copy ->
         copy.sourceBucket(bucket)
             .sourceKey(key)
@@ -117,27 +134,50 @@ final class CommandLineIT {
     Result newest = cli.run("verify", "newest");
     assertThat(newest.out()).startsWith("good  " + key);
     assertThat(newest.err()).contains("2 clusters", key, otherCluster);
-    s3().deleteObject(request -> request.bucket(bucket).key(otherCluster));
+  }
 
-    String deleted = json(cli.run("snapshot", "--json")).get("key").getAsString();
+  @Test
+  void deletedSnapshotIsReported() {
+    CommandRunner cli = cli("deleted");
+    String key = backUp(cli);
+    long second = Instant.now().getEpochSecond();
+    Waiting.until(
+        "a later name", Duration.ofSeconds(10), () -> Instant.now().getEpochSecond() > second);
+    String deleted = backUp(cli);
     s3().deleteObject(request -> request.bucket(bucket).key(deleted));
     for (String selection : List.of("newest", "--all")) {
       Result incomplete = cli.run("verify", selection);
       assertThat(incomplete.exitCode()).as(incomplete.err()).isEqualTo(ExitCode.DAMAGED);
       assertThat(incomplete.out()).contains("BAD   " + deleted, "good  " + key);
     }
+  }
 
+  @Test
+  void changedBitIsReported() {
+    CommandRunner cli = cli("damaged");
+    String key = backUp(cli);
     flipBit(key);
+
     Result damaged = cli.run("verify", "--all");
     assertThat(damaged.exitCode()).isEqualTo(ExitCode.DAMAGED);
     assertThat(damaged.out()).contains("BAD   " + key);
+  }
+
+  @Test
+  void missingSnapshotIsAFailure() {
+    CommandRunner cli = cli("missing");
+    backUp(cli);
+
     assertThat(cli.run("verify", "20990101T000000Z").exitCode()).isEqualTo(ExitCode.FAILED);
   }
 
-  private static void checkRestore(CommandRunner cli, String key) {
-    JsonObject body = new JsonObject();
-    body.addProperty("type", "kv");
-    openBao.admin().post("sys/mounts/after-the-snapshot", body);
+  @Test
+  @Tag("both-products")
+  void snapshotIsRestoredOnlyAfterTheRightConfirmation() {
+    CommandRunner cli = cli("prod");
+    String key = backUp(cli);
+    new BaoSetup(openBao.admin()).kv("after-the-snapshot");
+
     Result unconfirmed = cli.run("restore", "newest");
     assertThat(unconfirmed.exitCode()).as(unconfirmed.err()).isEqualTo(ExitCode.USAGE);
     assertThat(unconfirmed.out()).contains(key, "complete and undamaged", openBao.vaultAddress());
@@ -155,6 +195,25 @@ final class CommandLineIT {
     assertThat(done.out())
         .contains("-before-restore.snap", "Restored.", "VAULT_ADDR=" + openBao.vaultAddress());
     assertThat(mounts()).doesNotContain("after-the-snapshot/");
+    assertThat(cli.run("verify", "newest").out())
+        .as("skips the backup that the restore took")
+        .startsWith("good  " + key);
+  }
+
+  /** Returns the commands for the cluster, with a folder that only one test uses. */
+  private static CommandRunner cli(String clusterName) {
+    Map<String, String> environment = new HashMap<>(environment(clusterName));
+    environment.put("VAULT_ADDR", openBao.vaultAddress());
+    environment.put("VAULT_CACERT", folder.resolve("ca.pem").toString());
+    environment.put("VAULT_TOKEN", openBao.keys().rootToken());
+    return new CommandRunner(environment);
+  }
+
+  /** Takes a snapshot, and returns its key. */
+  private static String backUp(CommandRunner cli) {
+    Result taken = cli.run("snapshot", "--json");
+    assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
+    return json(taken).get("key").getAsString();
   }
 
   private static String mounts() {
@@ -184,21 +243,20 @@ final class CommandLineIT {
         .contains(key, "The receipt is missing");
     Map<String, String> environment = new HashMap<>(environment("old"));
     environment.put("SNAPSHOT_PREFIX", "company/vault");
-    Result listed = new CommandLineProcess(folder, environment).run("list");
+    Result listed = new CommandRunner(environment).run("list");
     assertThat(listed.out()).as(listed.err()).contains(key);
   }
 
   @Test
   void emptyListNamesBucketAndSettings() {
-    Result empty = new CommandLineProcess(folder, environment("empty")).run("list");
+    Result empty = new CommandRunner(environment("empty")).run("list");
     assertThat(empty.exitCode()).isEqualTo(ExitCode.SUCCESS);
     assertThat(empty.err())
         .contains("No snapshot found in s3://" + bucket + "/empty/. Check SNAPSHOT_BUCKET");
   }
 
-  /** Profiles that the AWS CLI creates, without AWS_REGION. */
-  @Test
-  void profilesOfTheAwsCliWork() throws IOException {
+  /** Selects a profile as the AWS CLI creates it, without AWS_REGION. */
+  private static Map<String, String> withProfile(String name) throws IOException {
     Path config =
         Files.writeString(
             folder.resolve("aws-config"),
@@ -217,6 +275,22 @@ final class CommandLineIT {
             [profile login]
             login_session = arn:aws:iam::111122223333:user/ada
             """);
+    Map<String, String> environment = new HashMap<>(environment("profiles"));
+    environment.putAll(
+        Map.of(
+            "AWS_CONFIG_FILE", config.toString(),
+            "AWS_EC2_METADATA_DISABLED", "true",
+            "AWS_ACCESS_KEY_ID", "",
+            "AWS_SECRET_ACCESS_KEY", "",
+            "AWS_REGION", ""));
+    // The SDK's own client for STS wouldn't understand this NO_PROXY.
+    environment.putAll(Map.of("HTTP_PROXY", "http://127.0.0.1:1", "NO_PROXY", "127.0.0.0/8"));
+    environment.put("AWS_PROFILE", name);
+    return environment;
+  }
+
+  @Test
+  void profileWithARoleWorks() throws IOException {
     try (MockWebServer sts = new MockWebServer()) {
       sts.enqueue(
           new MockResponse.Builder()
@@ -229,28 +303,25 @@ final class CommandLineIT {
                   """)
               .build());
       sts.start();
-      Map<String, String> environment = new HashMap<>(environment("profiles"));
-      environment.putAll(
-          Map.of(
-              "AWS_CONFIG_FILE", config.toString(),
-              "AWS_ENDPOINT_URL_STS", "http://127.0.0.1:" + sts.getPort(),
-              "AWS_EC2_METADATA_DISABLED", "true",
-              "AWS_ACCESS_KEY_ID", "",
-              "AWS_SECRET_ACCESS_KEY", "",
-              "AWS_REGION", ""));
-      // The SDK's own client for STS wouldn't understand this NO_PROXY.
-      environment.putAll(Map.of("HTTP_PROXY", "http://127.0.0.1:1", "NO_PROXY", "127.0.0.0/8"));
-      environment.put("AWS_PROFILE", "role");
+      Map<String, String> environment = withProfile("role");
+      environment.put("AWS_ENDPOINT_URL_STS", "http://127.0.0.1:" + sts.getPort());
+
       assertThat(new CommandLineProcess(folder, environment).run("list").err())
           .startsWith("No snapshot found");
       assertThat(sts.getRequestCount()).isEqualTo(1);
-      environment.put("AWS_PROFILE", "sso");
-      assertThat(new CommandLineProcess(folder, environment).run("list").err())
-          .contains("run: aws sso login --profile sso");
-      environment.put("AWS_PROFILE", "login");
-      assertThat(new CommandLineProcess(folder, environment).run("list").err())
-          .contains("You must re-authenticate", "run: aws login --profile login");
     }
+  }
+
+  @Test
+  void profileOfIamIdentityCenterNamesItsLogin() throws IOException {
+    assertThat(new CommandLineProcess(folder, withProfile("sso")).run("list").err())
+        .contains("run: aws sso login --profile sso");
+  }
+
+  @Test
+  void profileWithASessionNamesItsLogin() throws IOException {
+    assertThat(new CommandLineProcess(folder, withProfile("login")).run("list").err())
+        .contains("You must re-authenticate", "run: aws login --profile login");
   }
 
   /** After {@code aws sso login}, the SDK renews the login for some days. */
@@ -313,12 +384,16 @@ final class CommandLineIT {
   }
 
   @Test
-  void localFileIsVerified() throws IOException {
+  void localFileIsVerified() {
     CommandLineProcess cli = new CommandLineProcess(folder, Map.of());
     Path good = Path.of(VAULT).toAbsolutePath();
     assertThat(cli.run("verify", good.toString()).out()).startsWith("good  " + good);
+  }
 
-    byte[] bytes = Files.readAllBytes(good);
+  @Test
+  void truncatedFileIsReported() throws IOException {
+    CommandRunner cli = new CommandRunner(Map.of());
+    byte[] bytes = Files.readAllBytes(Path.of(VAULT));
     Path truncated =
         Files.write(folder.resolve("truncated.snap"), Arrays.copyOf(bytes, bytes.length - 9));
     Result damaged = cli.run("verify", truncated.toString());
@@ -329,36 +404,70 @@ final class CommandLineIT {
   /** In an outage, people only know the bucket. */
   @Test
   void commandsThatReadNeedNoClusterName() {
-    String own = "cli-" + UUID.randomUUID();
-    LocalAws.shared().createBucket(own);
-    String key = "prod/20201122T020000Z.snap";
     String foreign = "vault backup/raft_snapshot-20261201.snap";
-    for (String each : List.of(key, foreign, "raft.snap", "logs/today.txt")) {
-      s3().putObject(request -> request.bucket(own).key(each), Path.of(VAULT));
-    }
-    CommandRunner cli = new CommandRunner(Map.of("SNAPSHOT_BUCKET", own));
+    String own = bucketWith(OF_PROD, foreign, "raft.snap", "logs/today.txt");
+    CommandRunner cli = withoutClusterName(own);
     String address = "s3://" + own + "/";
 
     Result listed = cli.run("list");
-    assertThat(listed.out()).as(listed.err()).contains(key);
+    assertThat(listed.out()).as(listed.err()).contains(OF_PROD);
     assertThat(listed.err()).contains("'" + address + foreign + "'", address + "raft.snap");
     assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
     assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();
-    assertThat(cli.run("snapshot").err()).contains("CLUSTER_NAME isn't set");
+  }
+
+  @Test
+  void snapshotNeedsAClusterName() {
+    assertThat(withoutClusterName(bucketWith(OF_PROD)).run("snapshot").err())
+        .contains("CLUSTER_NAME isn't set");
+  }
+
+  @Test
+  void packedObjectGetsCommandsThatUnpackIt() {
+    String own = bucketWith(OF_PROD);
+    String address = "s3://" + own + "/raft.snap.bz2";
     s3().putObject(
             request -> request.bucket(own).key("raft.snap.bz2"), RequestBody.fromString("BZh9"));
-    assertThat(cli.run("verify", address + "raft.snap.bz2").err())
-        .containsSubsequence(
-            "aws s3 cp " + address + "raft.snap.bz2 packed.snap", "bzip2 -d < packed.snap");
 
-    s3().putObject(request -> request.bucket(own).key(key.replace("prod", "test")), Path.of(VAULT));
+    assertThat(withoutClusterName(own).run("verify", address).err())
+        .containsSubsequence("aws s3 cp " + address + " packed.snap", "bzip2 -d < packed.snap");
+  }
+
+  @Test
+  void bucketWithTwoClustersNeedsANameOrAKey() {
+    CommandRunner cli =
+        withoutClusterName(
+            bucketWith(OF_PROD, OF_TEST, "vault backup/raft.snap", "logs/today.txt"));
+
     Result unclear = cli.run("usage", "--without-keys");
+
     assertThat(unclear.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(unclear.err()).contains("CLUSTER_NAME isn't set", "prod, test");
-    assertThat(cli.run("usage", "--without-keys", key).exitCode()).as("names its cluster").isZero();
+    assertThat(cli.run("usage", "--without-keys", OF_PROD).exitCode())
+        .as("names its cluster")
+        .isZero();
+  }
 
-    Map<String, String> mistyped = Map.of("SNAPSHOT_BUCKET", own, "CLUSTER_NAME", "prd");
+  @Test
+  void mistypedClusterNameGetsTheNamesInTheBucket() {
+    Map<String, String> mistyped =
+        Map.of("SNAPSHOT_BUCKET", bucketWith(OF_PROD, OF_TEST), "CLUSTER_NAME", "prd");
+
     assertThat(new CommandRunner(mistyped).run("list").err()).contains("prod, test");
+  }
+
+  /** Creates a bucket with a snapshot at each key, and returns its name. */
+  private static String bucketWith(String... keys) {
+    String own = "cli-" + UUID.randomUUID();
+    LocalAws.shared().createBucket(own);
+    for (String key : keys) {
+      s3().putObject(request -> request.bucket(own).key(key), Path.of(VAULT));
+    }
+    return own;
+  }
+
+  private static CommandRunner withoutClusterName(String own) {
+    return new CommandRunner(Map.of("SNAPSHOT_BUCKET", own));
   }
 
   private static Map<String, String> environment(String cluster) {

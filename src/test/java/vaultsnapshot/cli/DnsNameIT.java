@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -23,10 +24,11 @@ import vaultsnapshot.support.servers.Relay;
 final class DnsNameIT {
   private static final List<String> IP_ADDRESSES = List.of("127.0.0.2", "127.0.0.3", "127.0.0.4");
 
-  @TempDir private Path folder;
+  private static Result withLeaderLast;
+  private static Result withSealedNodeFirst;
 
-  @Test
-  void leaderIsFoundAtAnyIpAddress() throws IOException {
+  @BeforeAll
+  static void listPeers(@TempDir Path folder) throws IOException {
     Machine.assumeLinux("more loopback addresses than 127.0.0.1");
     Path hosts =
         Files.writeString(
@@ -57,20 +59,29 @@ final class DnsNameIT {
         relays.get(i).open();
       }
 
-      assertWorks(cli);
+      withLeaderLast = cli.run("raft", "peers");
 
       // A restarted node is sealed.
       LocalNode first = leaderLast.getFirst();
       first.kill();
       first.start();
-      assertWorks(cli);
+      withSealedNodeFirst = cli.run("raft", "peers");
     } finally {
       relays.forEach(Relay::close);
     }
   }
 
-  private static void assertWorks(CommandLineProcess cli) {
-    Result peers = cli.run("raft", "peers");
+  @Test
+  void leaderIsFoundAtTheLastIpAddress() {
+    assertWorks(withLeaderLast);
+  }
+
+  @Test
+  void sealedNodeIsSkipped() {
+    assertWorks(withSealedNodeFirst);
+  }
+
+  private static void assertWorks(Result peers) {
     assertThat(peers.exitCode()).as(peers.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(peers.out()).contains("leader", "follower");
   }

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
 
 /** Runs the packaged command line on a terminal, as people do. */
@@ -41,25 +41,25 @@ final class TerminalIT {
   }
 
   @Test
-  void outputThatIsCutOffIsAFailureUnlessItsReaderHasLeft() throws Exception {
-    Files.write(folder.resolve("keys"), KEYS.subList(0, 3));
+  void outputThatCantBeWrittenIsAFailure() throws Exception {
+    assertThat(printPassword("%s 1< /dev/null || echo \"unwritable: $?\""))
+        .contains("standard output is incomplete: Bad file", "unwritable: 3");
+  }
+
+  @Test
+  void readerThatHasLeftIsNoFailure() throws Exception {
+    assertThat(printPassword("{ %s && echo \"closed pipe: $?\" >&2; } | true"))
+        .contains("closed pipe: 0");
+  }
+
+  /** Runs a line of the shell in which {@code %s} stands for the command. */
+  private String printPassword(String line) throws Exception {
+    Path keys = Files.write(folder.resolve("keys"), KEYS.subList(0, 3));
     String get =
         "%s kv get secret/app/db --field password --snapshot '%s' < '%s'"
-            .formatted(
-                command(),
-                OpenableSnapshots.file("snapshot.snap").toAbsolutePath(),
-                folder.resolve("keys"));
-    String output =
-        new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
-            .run(
-                """
-                %s 1< /dev/null || echo "unwritable: $?"
-                { %1$s && echo "closed pipe: $?" >&2; } | true
-                """
-                    .formatted(get),
-                _ -> "");
-    assertThat(output)
-        .contains("standard output is incomplete: Bad file", "unwritable: 3", "closed pipe: 0");
+            .formatted(command(), OpenableSnapshots.file("snapshot.snap").toAbsolutePath(), keys);
+    return new Terminal(folder, Map.of("PATH", System.getenv("PATH")))
+        .run(line.replace("%s", get), _ -> "");
   }
 
   /** People paste all unseal keys at once. */
@@ -153,9 +153,6 @@ final class TerminalIT {
   }
 
   private static String command() {
-    return "'%s' -jar '%s'"
-        .formatted(
-            Path.of(System.getProperty("java.home"), "bin", "java"),
-            InstalledTools.commandLineJar());
+    return CommandLineProcess.inShell(LocalAws.shared());
   }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.config.Environment;
@@ -91,47 +92,88 @@ final class VaultVariablesTest {
 
   @Test
   void tokenHelperWinsOverAnOldTokenFile(@TempDir Path home) throws IOException {
-    Files.writeString(home.resolve(".vault-token"), "old");
-    Path helper = helper(home, "echo \"$1 $VAULT_ADDR\" >> \"$HOME/calls\"; echo new");
-    Files.writeString(
-        home.resolve(".vault"),
-        "# token_helper = \"/former\"\r\ntoken_helper = \"%s\"\r\n".formatted(helper));
+    useHelper(home, "echo \"$1 $VAULT_ADDR\" >> \"$HOME/calls\"; echo new");
+
     assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEqualTo("new");
     assertThat(Files.readString(home.resolve("calls"))).matches("get http://\\S+\n");
+  }
 
-    helper(home, "true");
+  @Test
+  void helperWithoutATokenMeansNoLogin(@TempDir Path home) throws IOException {
+    useHelper(home, "true");
+
     assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEmpty();
     assertThat(cli.err()).contains("run 'vault login'");
+  }
 
-    helper(home, "echo half; exit 7");
+  @Test
+  void failedHelperIsNamed(@TempDir Path home) throws IOException {
+    Path helper = useHelper(home, "echo half; exit 7");
+
     assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEmpty();
     assertThat(cli.err()).contains("The token helper " + helper + " failed with exit code 7");
+  }
+
+  @Test
+  void variableWinsOverTheHelper(@TempDir Path home) throws IOException {
+    useHelper(home, "echo half; exit 7");
+
     assertThat(sentToken(home, "VAULT_ADDR", Map.of("VAULT_TOKEN", "set"))).isEqualTo("set");
+  }
+
+  @Test
+  void commandWithoutAClusterIgnoresTheHelper(@TempDir Path home) throws IOException {
+    useHelper(home, "echo half; exit 7");
+
     run(Map.of("HOME", home.toString()), "verify", "missing");
+
     assertThat(cli.err()).doesNotContain("token helper");
   }
 
   @Test
-  void tokenIsFoundInEachPlaceOfBothProducts(@TempDir Path home) throws IOException {
+  void fileOfAnotherProgramIsNoConfiguration(@TempDir Path home) throws IOException {
     Files.writeString(home.resolve(".vault-token"), "file");
     Files.writeString(home.resolve(".vault"), "the password of Ansible's vault");
+
     assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEqualTo("file");
+  }
 
+  @Test
+  void tokenPathOfOpenBaoIsUsed(@TempDir Path home) throws IOException {
+    Files.writeString(home.resolve(".vault-token"), "file");
     String other = Files.writeString(home.resolve("other"), "other\n").toString();
+
     assertThat(sentToken(home, "BAO_ADDR", Map.of("BAO_TOKEN_PATH", other))).isEqualTo("other");
+  }
 
-    String json = "{\"token_helper\": \"%s\"}".formatted(helper(home, "echo helped"));
-    Files.writeString(home.resolve("config"), json);
-    assertThat(sentToken(home, "VAULT_ADDR", Map.of("VAULT_CONFIG_PATH", "~/config")))
-        .isEqualTo("helped");
-    assertThat(sentToken(home, "BAO_ADDR", Map.of("BAO_CONFIG_PATH", "~/config")))
-        .isEqualTo("helped");
+  @ParameterizedTest
+  @CsvSource({
+    "VAULT_ADDR, config, VAULT_CONFIG_PATH, helped",
+    "BAO_ADDR, config, BAO_CONFIG_PATH, helped",
+    "BAO_ADDR, .vault, '', file",
+    "BAO_ADDR, .bao, '', helped",
+    "VAULT_ADDR, .bao, '', helped"
+  })
+  void helperIsFoundWhereTheProductLooksForIt(
+      String addressVariable, String file, String pathVariable, String token, @TempDir Path home)
+      throws IOException {
+    Files.writeString(home.resolve(".vault-token"), "file");
+    Files.writeString(
+        home.resolve(file), "{\"token_helper\": \"%s\"}".formatted(helper(home, "echo helped")));
+    Map<String, String> path =
+        pathVariable.isEmpty() ? Map.of() : Map.of(pathVariable, "~/" + file);
 
-    Files.writeString(home.resolve(".vault"), json);
-    assertThat(sentToken(home, "BAO_ADDR", Map.of())).as("bao ignores ~/.vault").isEqualTo("file");
-    Files.move(home.resolve(".vault"), home.resolve(".bao"));
-    assertThat(sentToken(home, "BAO_ADDR", Map.of())).isEqualTo("helped");
-    assertThat(sentToken(home, "VAULT_ADDR", Map.of())).isEqualTo("helped");
+    assertThat(sentToken(home, addressVariable, path)).isEqualTo(token);
+  }
+
+  /** Configures a token helper, and leaves the token of an earlier login in its file. */
+  private static Path useHelper(Path home, String script) throws IOException {
+    Files.writeString(home.resolve(".vault-token"), "old");
+    Path helper = helper(home, script);
+    Files.writeString(
+        home.resolve(".vault"),
+        "# token_helper = \"/former\"\r\ntoken_helper = \"%s\"\r\n".formatted(helper));
+    return helper;
   }
 
   private static Path helper(Path home, String script) throws IOException {

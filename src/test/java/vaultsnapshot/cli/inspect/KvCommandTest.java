@@ -39,17 +39,23 @@ final class KvCommandTest {
   private final TestCommandLine cli = new TestCommandLine(Map.of());
 
   @Test
-  void getPrintsSecretInEveryFormat() {
+  void getPrintsATable() {
     assertThat(cli.run(KEYS, "kv", "get", "secret/app/db", "--snapshot", FILE)).isZero();
     assertThat(cli.out())
         .containsPattern("version +3")
         .containsPattern("owner.*team-ä")
         .containsPattern("password +third");
+  }
 
+  @Test
+  void getPrintsOneField() {
     assertThat(cli.run(KEYS, "kv", "get", "secret/app/db", "--snapshot", FILE, "--field=password"))
         .isZero();
     assertThat(cli.out()).isEqualTo("third\n");
+  }
 
+  @Test
+  void getPrintsAnOldVersionAsJson() {
     String oldVersion = "kv get secret/app/db --format json --secret-version 1 --snapshot " + FILE;
     assertThat(cli.run(KEYS, oldVersion.split(" "))).isZero();
     assertThat(
@@ -63,7 +69,10 @@ final class KvCommandTest {
     String formatted = cli.out();
     cli.run(KEYS, "kv", "get", "secret/app/db", "--snapshot", FILE, "--json");
     assertThat(cli.out()).contains("third").isEqualTo(formatted);
+  }
 
+  @Test
+  void listPrintsJson() {
     cli.run(KEYS, "kv", "list", "--snapshot", FILE, "--json");
     assertThat(Json.objects(Json.object(cli.out()).orElseThrow(), "secrets"))
         .hasSizeGreaterThan(1)
@@ -71,7 +80,10 @@ final class KvCommandTest {
             secret
                 .toString()
                 .startsWith("{\"path\":\"secret/app/db\",\"version\":3,\"createdAt\":\"20"));
+  }
 
+  @Test
+  void decryptPrintsJson() {
     cli.run(KEYS, "verify", FILE, "--decrypt", "--json");
     assertThat(Json.object(cli.out()).orElseThrow().toString())
         .contains("\"passed\":true", "\"decrypted\":97", "\"checkedForForgery\":true");
@@ -183,8 +195,12 @@ final class KvCommandTest {
   }
 
   @Test
-  void decryptPrintsOnlyCounts() {
+  void allCantBeUsedWithOneSnapshot() {
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--all", "--snapshot", FILE)).isNotZero();
+  }
+
+  @Test
+  void decryptPrintsOnlyCounts() {
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--snapshot", FILE)).isZero();
     assertThat(cli.out())
         .isEqualTo(
@@ -198,6 +214,10 @@ final class KvCommandTest {
     assertThat(cli.err())
         .contains("typing errors", "when the snapshot was taken")
         .doesNotContain(KEYS.get(0));
+  }
+
+  @Test
+  void missingKeyIsNamed() {
     assertThat(cli.run(KEYS.subList(0, 2), "kv", "list", "--snapshot", FILE))
         .isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("Expected unseal key 3 of 3");

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -24,21 +26,26 @@ import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 
-/** The older of two snapshots is in Glacier. The engine {@code gone/} was disabled between them. */
+/** Snapshots in Glacier. The engine {@code gone/} was disabled before the newest snapshot. */
 final class ArchivedSnapshotsIT {
-  private static final String BUCKET = "archived";
+
   private static final String OLDER = "prod/20251224T120000Z.snap";
   private static final String NEWER = "prod/20251224T130000Z.snap";
-  private static final Map<String, String> VARIABLES =
-      Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "prod");
 
-  private final CommandRunner cli = new CommandRunner(VARIABLES);
+  private final String bucket = "archived-" + UUID.randomUUID();
+  private final CommandRunner cli =
+      new CommandRunner(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "prod"));
+
+  @BeforeEach
+  void storeTheNewerSnapshot() {
+    LocalAws.shared().createBucket(bucket);
+    put(NEWER, "snapshot.snap", "STANDARD");
+  }
 
   @Test
   void snapshotIsReadAsSoonAsThePrintedCommandHasRestoredIt() throws Exception {
-    LocalAws.shared().createBucket(BUCKET);
     put(OLDER, "before-disable.snap", "GLACIER");
-    put(NEWER, "snapshot.snap", "STANDARD");
+
     assertThat(searched()).isEmpty();
     Matcher command = Pattern.compile("aws (s3api restore-object .*)").matcher(history().err());
     assertThat(command.find()).isTrue();
@@ -49,7 +56,11 @@ final class ArchivedSnapshotsIT {
     Result history = history();
     assertThat(history.exitCode()).as(history.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(history.out()).containsPattern("2025-12-24T13:00:00Z +\\d+ +\\d+ +[1-9]");
+  }
 
+  @Test
+  void historyNamesAnArchivedSnapshotThatItLeavesOut() {
+    put(OLDER, "before-disable.snap", "STANDARD");
     String between = "prod/20251224T123000Z.snap";
     put(between, "snapshot.snap", "DEEP_ARCHIVE");
     Result incomplete =
@@ -67,9 +78,9 @@ final class ArchivedSnapshotsIT {
   }
 
   /** Returns the keys that {@code recover} reads for a path that the newest snapshot lacks. */
-  private static List<String> searched() throws Exception {
+  private List<String> searched() throws Exception {
     Map<String, String> variables = new HashMap<>(LocalAws.shared().environment());
-    variables.putAll(VARIABLES);
+    variables.putAll(cli.variables());
     PrintStream nowhere =
         new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
     CommandContext context =
@@ -81,7 +92,7 @@ final class ArchivedSnapshotsIT {
             false,
             InstantSource.system());
     List<String> keys = new ArrayList<>();
-    OlderSnapshots.before(context, "s3://" + BUCKET + "/" + NEWER).search(keys::add);
+    OlderSnapshots.before(context, "s3://" + bucket + "/" + NEWER).search(keys::add);
     return keys;
   }
 
@@ -99,11 +110,11 @@ final class ArchivedSnapshotsIT {
     assertThat(process.waitFor()).as(output).isZero();
   }
 
-  private static void put(String key, String file, String storageClass) {
+  private void put(String key, String file, String storageClass) {
     LocalAws.shared()
         .s3()
         .putObject(
-            object -> object.bucket(BUCKET).key(key).storageClass(storageClass),
+            object -> object.bucket(bucket).key(key).storageClass(storageClass),
             RequestBody.fromFile(OpenableSnapshots.file(file)));
   }
 }
