@@ -67,7 +67,7 @@ final class LostKmsKeyIT {
   }
 
   @Test
-  void commandsAskForTheRecoveryKeys() {
+  void secretIsReadWithTheRecoveryKeys() {
     Result read = succeed(cli.answer(newRecoveryKeys, "kv", "get", "kv/db"));
     assertThat(read.out()).contains("survives");
     assertThat(read.err())
@@ -77,7 +77,15 @@ final class LostKmsKeyIT {
             "S3 stored this object at 20")
         .containsOnlyOnce("arn:aws:kms")
         .hasSizeLessThan(800);
+  }
+
+  @Test
+  void usageAsksForTheRecoveryKeys() {
     succeed(cli.answer(newRecoveryKeys, "usage"));
+  }
+
+  @Test
+  void diffUsesTheSpareKeyOfEachSnapshot() {
     assertThat(
             succeed(cli.answer(lines(newRecoveryKeys, recoveryKeys), "diff", oldSnapshot, "newest"))
                 .err())

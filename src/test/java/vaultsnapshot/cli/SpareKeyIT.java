@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,16 +33,47 @@ import vaultsnapshot.support.servers.LocalAws;
 final class SpareKeyIT {
   private static final String REPLACED = "The cluster's recovery keys may have been replaced";
 
-  @AutoClose private final ClusterWithKms vault = new ClusterWithKms();
-  private final CommandRunner cli = vault.cli();
-  private final List<String> recoveryKeys = vault.firstRecoveryKeys();
+  @AutoClose private static ClusterWithKms vault;
+  private static CommandRunner cli;
+  private static List<String> recoveryKeys;
+
+  private static Result rehearsalWithoutSpareKey;
+  private static Result wrong;
+  private static int objectsAfterWrongKeys;
+  private static Result created;
+  private static Result createdInFile;
+  private static Result sameFileAgain;
+  private static Result rehearsal;
+  private static Result verificationWithKms;
+  private static List<String> auditOfNewSpareKey;
+
+  /** Records the time before and after the first spare key, because one test rekeys the cluster. */
+  @BeforeAll
+  static void createSpareKey(@TempDir Path folder) throws Exception {
+    vault = new ClusterWithKms();
+    cli = vault.cli();
+    recoveryKeys = vault.firstRecoveryKeys();
+    rehearsalWithoutSpareKey = rehearse(List.of());
+    wrong = cli.answer(OpenableSnapshots.shares(), "spare-key");
+    objectsAfterWrongKeys =
+        LocalAws.shared().s3().listObjectsV2(list -> list.bucket(vault.bucket)).keyCount();
+    created = cli.answer(recoveryKeys, "spare-key");
+    String file = folder.resolve("spare.json").toString();
+    createdInFile = cli.answer(recoveryKeys, "spare-key", "--spare-key", file);
+    sameFileAgain = cli.run("spare-key", "--spare-key", file);
+    rehearsal = rehearse(recoveryKeys);
+    verificationWithKms = cli.run("verify", "--decrypt");
+    auditOfNewSpareKey = auditOfSpareKeys();
+  }
 
   @Test
-  void onlyTheRightRecoveryKeysCreateOne(@TempDir Path folder) throws Exception {
-    String file = folder.resolve("spare.json").toString();
-    assertThat(cli.run("verify", "--decrypt", "--without-kms").err())
+  void rehearsalNamesTheMissingSpareKey() {
+    assertThat(rehearsalWithoutSpareKey.err())
         .contains("There is no spare key in s3://", "run 'vault-snapshot spare-key'");
-    Result wrong = cli.answer(OpenableSnapshots.shares(), "spare-key");
+  }
+
+  @Test
+  void wrongRecoveryKeysCreateNone() {
     assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(wrong.out())
         .contains(
@@ -51,24 +83,31 @@ final class SpareKeyIT {
             "KMS key of the bucket",
             "After a later rekey, take a backup first");
     assertThat(wrong.err()).contains("These aren't the recovery keys");
-    assertThat(LocalAws.shared().s3().listObjectsV2(list -> list.bucket(vault.bucket)).contents())
-        .hasSize(2);
+    assertThat(objectsAfterWrongKeys).isEqualTo(2);
+  }
 
-    assertThat(succeed(cli.answer(recoveryKeys, "spare-key")).out())
-        .contains("s3://" + vault.bucket + "/prod/spare-keys/");
-    succeed(cli.answer(recoveryKeys, "spare-key", "--spare-key", file));
-    assertThat(cli.run("spare-key", "--spare-key", file).err()).contains("the file exists");
-
-    Result rehearsal = succeed(cli.answer(recoveryKeys, "verify", "--decrypt", "--without-kms"));
-    assertThat(rehearsal.out()).contains("entries decrypted");
+  @Test
+  void spareKeyInTheBucketPassesTheRehearsalAndTheAudit() {
+    assertThat(succeed(created).out()).contains("s3://" + vault.bucket + "/prod/spare-keys/");
+    assertThat(succeed(rehearsal).out()).contains("entries decrypted");
     assertThat(rehearsal.err()).doesNotContain("Decrypting with KMS", "replaced");
-    assertThat(succeed(cli.run("verify", "--decrypt")).err()).doesNotContain("spare key");
-    assertThat(auditOfSpareKeys()).isEmpty();
+    assertThat(auditOfNewSpareKey).isEmpty();
+  }
+
+  @Test
+  void spareKeyIsNotUsedWhileKmsWorks() {
+    assertThat(succeed(verificationWithKms).err()).doesNotContain("spare key");
+  }
+
+  @Test
+  void fileIsNotOverwritten() {
+    succeed(createdInFile);
+    assertThat(sameFileAgain.err()).contains("the file exists");
   }
 
   @Test
   void auditNoticesEachRekey() throws Exception {
-    succeed(cli.answer(recoveryKeys, "spare-key"));
+
     vault.admin().post("sys/rotate");
     vault.backUp("b");
     assertThat(auditOfSpareKeys()).isEmpty();
@@ -93,11 +132,11 @@ final class SpareKeyIT {
     assertThat(auditOfSpareKeys()).isEmpty();
   }
 
-  private Result rehearse(List<String> keys) {
+  private static Result rehearse(List<String> keys) {
     return cli.answer(keys, "verify", "--decrypt", "--without-kms");
   }
 
-  private List<String> auditOfSpareKeys() throws Exception {
+  private static List<String> auditOfSpareKeys() throws Exception {
     Map<String, String> variables =
         Map.of(
             "SNAPSHOT_BUCKET",

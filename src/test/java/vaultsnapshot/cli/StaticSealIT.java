@@ -1,0 +1,132 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+
+/** Clusters whose static key was rotated. */
+final class StaticSealIT {
+  private static final Map<String, String> SECRET = Map.of("password", "survives");
+
+  @TempDir private static Path folder;
+
+  /** With recovery keys, the server forgets the previous key, so the cluster no longer has it. */
+  @AutoClose private static LocalCluster withRecoveryKeys;
+
+  private static String beforeRotation;
+
+  /** A snapshot of a cluster without recovery keys. It needs the first and the second key. */
+  private static String rotated;
+
+  private static Result diffAfterOneRotation;
+  private static Result diffAfterTwoRotations;
+
+  private final CommandRunner withoutCluster = new CommandRunner(Map.of());
+
+  @BeforeAll
+  static void rotateKeys() {
+    try (LocalCluster cluster = LocalCluster.startWithoutRecoveryKeys("first")) {
+      new BaoSetup(cluster.admin()).kv("kv").write("db", SECRET);
+      rotate(cluster, "second");
+      rotated = cluster.admin().snapshot(folder.resolve("rotated.snap")).toString();
+      diffAfterOneRotation = diff(cluster, rotated, "first", "second");
+      rotate(cluster, "third");
+      diffAfterTwoRotations = diff(cluster, rotated, "first", "third", "second");
+    }
+
+    withRecoveryKeys = LocalCluster.start(Product.OPENBAO, 1, "first");
+    beforeRotation = withRecoveryKeys.admin().snapshot(folder.resolve("first.snap")).toString();
+    rotate(withRecoveryKeys, "second");
+    new BaoSetup(withRecoveryKeys.admin()).kv("kv");
+  }
+
+  @Test
+  void bothKeysOpenTheSnapshot() {
+    Result read =
+        withoutCluster.answer(keys("first", "second"), "kv", "get", "--snapshot", rotated, "kv/db");
+
+    assertThat(succeed(read).out()).contains("survives");
+  }
+
+  @Test
+  void missingKeyIsNamedByItsId() {
+    assertThat(withoutCluster.answer(keys("first"), "verify", rotated, "--decrypt").err())
+        .contains("Expected static seal key 'second'");
+  }
+
+  @Test
+  void wrongKeyIsNamedByItsId() {
+    Result wrong = withoutCluster.answer(keys("first", "typo"), "verify", rotated, "--decrypt");
+
+    assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(wrong.err()).contains("the key that had the ID 'second'").doesNotContain("changed");
+  }
+
+  @Test
+  void diffAsksForEachKeyOnce() {
+    succeed(diffAfterOneRotation);
+    succeed(diffAfterTwoRotations);
+  }
+
+  @Test
+  void diffAsksForTheKeyFromBeforeARotation() {
+    Result checked = succeed(diff(withRecoveryKeys, beforeRotation, "second", "first"));
+
+    assertThat(checked.out()).contains("+ kv/");
+    assertThat(checked.err()).contains("earlier static seal key 'first'").doesNotContain("forged");
+  }
+
+  @Test
+  void diffWithoutTheEarlierKeyWarnsOfForgery() {
+    Result unchecked = succeed(diff(withRecoveryKeys, beforeRotation, "second"));
+
+    assertThat(unchecked.out()).contains("+ kv/");
+    assertThat(unchecked.err()).contains("the snapshot is forged");
+  }
+
+  private static Result diff(LocalCluster cluster, String snapshot, String... keyIds) {
+    cluster.leader();
+    return new CommandRunner(variables(cluster)).answer(keys(keyIds), "diff", snapshot);
+  }
+
+  private static void rotate(LocalCluster cluster, String key) {
+    cluster.leader().configure(List.of(), key, "first");
+    restart(cluster);
+  }
+
+  private static void restart(LocalCluster cluster) {
+    cluster.nodes().getFirst().kill();
+    cluster.startNode(cluster.nodes().getFirst());
+  }
+
+  private static List<String> keys(String... ids) {
+    return Stream.of(ids).map(LocalNode::sealKey).toList();
+  }
+
+  private static Map<String, String> variables(LocalCluster cluster) {
+    return Map.of(
+        "VAULT_ADDR", cluster.vaultAddress(),
+        "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
+        "VAULT_TOKEN", cluster.keys().rootToken());
+  }
+
+  private static Result succeed(Result result) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
+    return result;
+  }
+}

@@ -1,0 +1,255 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.LocalNode;
+import vaultsnapshot.support.servers.Product;
+
+/** Clusters that another server unseals: a Vault with the key "old", and an OpenBao with "new". */
+@Tag("vault")
+final class TransitSealIT {
+  private static final Map<String, String> SECRET = Map.of("password", "survives");
+  private static final String PREFIX = "VAULT_TRANSIT_SEAL_";
+
+  @TempDir private static Path folder;
+  @AutoClose private static LocalCluster unsealer;
+  @AutoClose private static LocalCluster old;
+  @AutoClose private static LocalCluster target;
+  private static final Map<String, String> TRANSIT = new HashMap<>();
+
+  /** Vault's snapshot from before the rotation of its seal's key. */
+  private static String snapshot;
+
+  @BeforeAll
+  static void start() {
+    unsealer = LocalCluster.start(Product.OPENBAO, 1);
+    unsealer.admin().post("sys/mounts/team/seals", Json.of("type", "transit"));
+    unsealer.admin().post("team/seals/keys/old");
+    unsealer.admin().post("team/seals/keys/new");
+    variables(unsealer)
+        .forEach((name, value) -> TRANSIT.put(name.replace("VAULT_", PREFIX), value));
+    TRANSIT.put(PREFIX + "MOUNT_PATH", "team/seals/");
+    old = sealedBy(Product.VAULT, TRANSIT, "old");
+    target = sealedBy(Product.OPENBAO, TRANSIT, "new");
+    new BaoSetup(old.admin()).kv("kv").write("db", SECRET);
+    snapshot = old.admin().snapshot(folder.resolve("old.snap")).toString();
+    unsealer.admin().post("team/seals/keys/old/rotate");
+  }
+
+  @Test
+  void snapshotIsComparedAfterARotation() {
+    new KvStore(old.admin(), "kv").write("other", SECRET);
+
+    assertThat(succeed(cli(old, TRANSIT, "old").run("diff", snapshot)).out()).contains("kv/other");
+  }
+
+  @Test
+  void secretIsRecovered() {
+    KvStore kv = new KvStore(old.admin(), "kv");
+    kv.delete("db");
+
+    succeed(
+        cli(old, TRANSIT, "old")
+            .answer(List.of("yes"), "recover", "kv/db", "--snapshot", snapshot));
+
+    assertThat(kv.read("db")).contains(SECRET);
+  }
+
+  @Test
+  void snapshotMovesToAClusterWithAnotherKey() {
+    assertThat(succeed(cli(target, TRANSIT, "old,new").run(restore(snapshot))).out())
+        .contains("Kind      A move");
+
+    restart(target);
+    assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);
+  }
+
+  @Test
+  void stoppedUnsealerIsNoDamage() {
+    LocalNode node = unsealer.leader();
+    node.kill();
+    try {
+      String shamir = OpenableSnapshots.file("snapshot.snap").toString();
+      Result down = cli(target, TRANSIT, "new").answer(OpenableSnapshots.shares(), restore(shamir));
+
+      assertThat(down.exitCode()).as(down.err()).isEqualTo(ExitCode.FAILED);
+      assertThat(down.err())
+          .contains("The running cluster couldn't send", "can use its seal")
+          .doesNotContain("damaged");
+      assertThat(cli(target, TRANSIT, "old").run("verify", snapshot, "--decrypt").err())
+          .contains("has the seal 'transit'", "(transit seal): no connection");
+    } finally {
+      unsealer.startNode(node);
+      unsealer.leader();
+    }
+  }
+
+  @Test
+  void tokenThatCantEncryptFailsInTheDryRun() {
+    old.admin().post("sys/auth/userpass", Json.of("type", "userpass"));
+    old.admin().post("auth/userpass/users/bob", Json.of("password", "secret"));
+    String withBob = old.admin().snapshot(folder.resolve("bob.snap")).toString();
+    old.admin().delete("auth/userpass/users/bob");
+    String[] dryRun = {"recover", "auth/userpass/users/bob", "--snapshot", withBob, "--dry-run"};
+    succeed(cli(old, TRANSIT, "old").run(dryRun));
+    Map<String, String> reader = new HashMap<>(TRANSIT);
+    reader.put(PREFIX + "TOKEN", token(unsealer, "team/seals/decrypt/*", "update"));
+
+    Result refused = cli(old, reader, "old").run(dryRun);
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("may update team/seals/encrypt/old");
+  }
+
+  /**
+   * The node would accept this snapshot, because its checksums have the key's new version. No other
+   * test may restart Vault, which then encrypts its root key with that version.
+   */
+  @Test
+  void disabledKeyVersionIsNoticedBeforeTheRestore() {
+    String rotated = old.admin().snapshot(folder.resolve("rotated.snap")).toString();
+    String[] dryRun = {"restore", rotated, "--dry-run"};
+    assertThat(succeed(withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(dryRun))).out())
+        .as("before the node's restart")
+        .contains("v1). If that version is disabled", "min_decryption_version");
+
+    restart(old);
+    assertThat(succeed(cli(old, TRANSIT, "old").run(dryRun)).out()).doesNotContain("stays sealed");
+
+    Result refused = withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(restore(rotated)));
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("would stay sealed", "min_decryption_version");
+    assertThat(succeed(withoutFirstVersion(() -> cli(old, Map.of(), "").run(dryRun))).out())
+        .contains("v1). If that version is disabled", PREFIX + "ADDR isn't set");
+
+    assertThat(succeed(cli(old, Map.of(), "").run(restore(rotated))).out())
+        .containsSubsequence("Restored.", "stays sealed after its next restart");
+  }
+
+  private static Result withoutFirstVersion(Supplier<Result> command) {
+    unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 2));
+    try {
+      return command.get();
+    } finally {
+      unsealer.admin().post("team/seals/keys/old/config", Json.of("min_decryption_version", 1));
+    }
+  }
+
+  @Test
+  void tokenThatCantRestoreFailsInTheDryRun() {
+    Map<String, String> reader = Map.of("VAULT_TOKEN", token(old, "*", "read", "list"));
+
+    Result refused = cli(old, reader, "").run("restore", snapshot, "--dry-run");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("Your token may not restore");
+  }
+
+  private static String token(LocalCluster cluster, String path, String... capabilities) {
+    new BaoSetup(cluster.admin())
+        .policy(
+            "limited",
+            "path \"%s\" { capabilities = [\"%s\"] }"
+                .formatted(path, String.join("\", \"", capabilities)));
+    return cluster
+        .admin()
+        .post("auth/token/create", Json.of("policies", List.of("limited")))
+        .auth()
+        .get("client_token")
+        .getAsString();
+  }
+
+  @Test
+  void wrongKeyIsNamed() {
+    Result wrongKey = cli(target, TRANSIT, "new").run("verify", snapshot, "--decrypt");
+    assertThat(wrongKey.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(wrongKey.err())
+        .contains(
+            snapshot + " has the seal 'transit'",
+            "This transit key isn't the right one",
+            PREFIX + "KEY_NAME");
+  }
+
+  @Test
+  void deniedTokenIsNotShown() {
+    Map<String, String> denied = new HashMap<>(TRANSIT);
+    denied.put(PREFIX + "TOKEN", "expired-token");
+    assertThat(cli(target, denied, "old").run("verify", snapshot, "--decrypt").err())
+        .contains(PREFIX + "TOKEN may update team/seals/decrypt/old")
+        .doesNotContain("expired-token");
+  }
+
+  @Test
+  void missingVariablesOfTheRunningClusterAreNamed() {
+    Result unset =
+        cli(target, Map.of(), "")
+            .answer(
+                OpenableSnapshots.shares(),
+                restore(OpenableSnapshots.file("snapshot.snap").toString()));
+    assertThat(unset.err())
+        .contains(
+            "The running cluster has the seal 'transit'",
+            PREFIX + "ADDR isn't set",
+            PREFIX + "TOKEN isn't set")
+        .doesNotContain("The snapshot");
+  }
+
+  private static void restart(LocalCluster cluster) {
+    cluster.nodes().getFirst().kill();
+    cluster.startNode(cluster.nodes().getFirst());
+  }
+
+  private static String[] restore(String snapshot) {
+    return new String[] {"restore", snapshot, "--move", "--no-backup", "--confirm", "127.0.0.1"};
+  }
+
+  private static LocalCluster sealedBy(Product product, Map<String, String> transit, String key) {
+    JsonObject seal =
+        Json.of(
+            "address", transit.get(PREFIX + "ADDR"),
+            "token", transit.get(PREFIX + "TOKEN"),
+            "tls_ca_cert", transit.get(PREFIX + "CACERT"),
+            "mount_path", transit.get(PREFIX + "MOUNT_PATH"),
+            "key_name", key);
+    return LocalCluster.start(product, 1, node -> node.add("seal", Json.of("transit", seal)), key);
+  }
+
+  private static CommandRunner cli(LocalCluster cluster, Map<String, String> transit, String keys) {
+    Map<String, String> all = new HashMap<>(variables(cluster));
+    all.putAll(transit);
+    all.put(PREFIX + "KEY_NAME", keys);
+    return new CommandRunner(all);
+  }
+
+  private static Map<String, String> variables(LocalCluster cluster) {
+    return Map.of(
+        "VAULT_ADDR", cluster.vaultAddress(),
+        "VAULT_CACERT",
+            cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
+        "VAULT_TOKEN", cluster.keys().rootToken());
+  }
+
+  private static Result succeed(Result result) {
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
+    return result;
+  }
+}
