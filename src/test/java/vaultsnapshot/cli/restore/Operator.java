@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
@@ -36,6 +38,27 @@ record Operator(LocalCluster cluster, Path folder) {
             "VAULT_ADDR", cluster.vaultAddress(),
             "VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString(),
             "VAULT_TOKEN", cluster.keys().rootToken()));
+  }
+
+  /** Runs a confirmed command in the test's JVM. It must not take a backup into a file. */
+  Result confirmed(List<String> input, String... arguments) {
+    TestCommandLine cli = new TestCommandLine(variables());
+    return new Result(cli.run(input, withConfirmation(arguments)), cli.out(), cli.err());
+  }
+
+  /** Runs a confirmed command in a process, whose backup goes into the folder. */
+  Result confirmedInProcess(List<String> input, String... arguments) {
+    return new CommandLineProcess(folder, variables()).answer(input, withConfirmation(arguments));
+  }
+
+  private static String[] withConfirmation(String... arguments) {
+    return Stream.concat(Stream.of(arguments), Stream.of("--confirm", HOST)).toArray(String[]::new);
+  }
+
+  /** Moves a snapshot of another cluster into this one. */
+  Result move(Operator former, String snapshot) {
+    List<String> input = Stream.concat(former.keys().stream(), keys().stream()).toList();
+    return confirmed(input, "restore", snapshot, "--move", "--no-backup");
   }
 
   /** Returns the output of a command that must succeed. */

@@ -1,0 +1,98 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.VaultVariables;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.login.VaultToken;
+import vaultsnapshot.recovery.cluster.MountCheck;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Waiting;
+
+/** The cluster's rate limit quotas apply to the command's own requests too. */
+final class RateLimitIT {
+  private static final String QUOTA = "sys/quotas/rate-limit/test";
+
+  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.start(1);
+
+  private final BaoApi admin = CLUSTER.admin();
+  private final Operator operator;
+
+  RateLimitIT(@TempDir Path folder) {
+    operator = new Operator(CLUSTER, folder);
+  }
+
+  @AfterEach
+  void deleteQuota() {
+    Waiting.until(
+        "the end of the quota",
+        Duration.ofMinutes(1),
+        () -> admin.call("DELETE", QUOTA, Optional.empty()).isSuccess());
+  }
+
+  @Test
+  void checkOfTheEnginesWaits() throws Exception {
+    admin.post("sys/mounts/checked", Json.of("type", "kv"));
+    admin.post(QUOTA, Json.of("path", "checked/", "rate", 1, "interval", "2s"));
+    try (VaultClient client =
+        new VaultClient(
+            VaultVariables.settings(new Environment(operator.variables(), new Problems())),
+            Instant.now().plus(Duration.ofMinutes(5)))) {
+      VaultSession session =
+          new VaultSession(
+              client,
+              client.findActiveNode(List.of(URI.create(CLUSTER.vaultAddress()))),
+              VaultToken.given(new Secret(CLUSTER.keys().rootToken())));
+
+      for (int i = 0; i < 2; i++) {
+        assertThat(MountCheck.ofAll(session, false)).isEqualTo(new MountCheck(Map.of(), List.of()));
+      }
+    }
+  }
+
+  @Test
+  void recoverWaits() {
+    admin.post("sys/mounts/slow", Json.of("type", "kv"));
+    admin.post("sys/auth/userpass", Json.of("type", "userpass"));
+    List<String> lost =
+        Stream.concat(
+                IntStream.range(0, 8).mapToObj(i -> "slow/" + i),
+                Stream.of("auth/userpass/users/ann"))
+            .toList();
+    lost.forEach(path -> admin.post(path, Json.of("password", "secret")));
+    String snapshot = operator.snapshot("slow.snap");
+    lost.forEach(admin::delete);
+    admin.post(QUOTA, Json.of("rate", 8));
+    List<String> answers = new ArrayList<>(operator.keys());
+    answers.add("yes");
+
+    Result result =
+        operator.confirmed(answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
+
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    assertThat(result.out())
+        .contains("Recovered auth/userpass/users/ann.", "Recovered the other 8 entries.");
+    assertThat(result.err()).containsOnlyOnce("A rate limit quota of the cluster slows");
+  }
+}
