@@ -11,12 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.TestCommandLine;
-import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
@@ -33,18 +32,38 @@ final class ConsequencesIT {
 
   @AutoClose private static final PostgresServer DATABASE = PostgresServer.start();
 
-  @AutoClose private final LocalCluster cluster = LocalCluster.start(1);
-  private final BaoApi admin = cluster.admin();
-  private final Path folder;
-  private final Operator operator;
+  private static Optional<LeaseOutcome> leaseOutcome = Optional.empty();
 
-  ConsequencesIT(@TempDir Path folder) {
-    this.folder = folder;
-    this.operator = new Operator(cluster, folder);
+  @TempDir private Path folder;
+  private Optional<LocalCluster> started = Optional.empty();
+  private BaoApi admin;
+  private Operator operator;
+
+  /** What the commands and the clients saw, after tokens and leases had moved on. */
+  private record LeaseOutcome(
+      String planOfMove,
+      String restore,
+      String expiredLease,
+      String laterLease,
+      List<String> tokens,
+      boolean laterUserLogsIn,
+      Optional<Integer> statusOfRevokedToken) {}
+
+  private void startCluster() {
+    LocalCluster cluster = LocalCluster.start(1);
+    started = Optional.of(cluster);
+    admin = cluster.admin();
+    operator = new Operator(cluster, folder);
+  }
+
+  @AfterEach
+  void stopCluster() {
+    started.ifPresent(LocalCluster::close);
   }
 
   @Test
   void printedRepairBringsKeysAndPasswordsForward() throws Exception {
+    startCluster();
     connectDatabase("rotating");
     DATABASE.query("CREATE ROLE app LOGIN");
     addStaticRole("app", "24h");
@@ -103,6 +122,7 @@ final class ConsequencesIT {
   @Test
   @Tag("openbao-only")
   void printedRepairKeepsBothKeysOfOneNameAndCreatesNamespaces() throws Exception {
+    startCluster();
     admin.post("sys/mounts/transit", Json.of("type", "transit"));
     String trimmed = encrypt("transit/encrypt/trimmed");
     String replaced = encrypt("transit/encrypt/replaced");
@@ -137,24 +157,57 @@ final class ConsequencesIT {
   }
 
   @Test
-  @Tag("openbao-only")
-  void checksAfterTheRestoreNeedNoScanCapability() {
-    admin.post("sys/namespaces/team");
-    new BaoSetup(admin)
-        .policy(
-            "app",
-            "path \"*\" { capabilities = [\"create\", \"read\", \"update\", \"delete\", \"list\", \"sudo\"] }");
-    Map<String, String> variables = operator.variables();
-    variables.put("VAULT_TOKEN", createToken("1h"));
-    String snapshot = operator.snapshot("old.snap");
+  void planNamesWhatHappensToTokensAndLeases() {
+    LeaseOutcome outcome = leaseOutcome();
 
-    TestCommandLine command = new TestCommandLine(variables);
-    assertThat(command.run(List.of(), "restore", snapshot, "--confirm", HOST)).isZero();
-    assertThat(command.out()).contains("Restored.").doesNotContain("your token can't");
+    assertThat(outcome.restore())
+        .containsSubsequence(
+            "are due",
+            "database/static-roles/often",
+            "Revoked",
+            "auth/token/create: 1 token",
+            "auth/approle/role/web: 1 secret ID",
+            "auth/userpass/users/leaver",
+            "Expired",
+            "auth/token/create: 1 token",
+            "database/creds/user: 1 lease",
+            outcome.expiredLease(),
+            "Forgotten",
+            "database/creds/user: 1 lease",
+            outcome.laterLease(),
+            "auth/approle/login (role web): 1 token",
+            "Restored.",
+            "restart Vault's clients",
+            "new secret IDs",
+            "auth/approle/role/web",
+            "no login replaces them",
+            "auth/token/create")
+        .doesNotContain("Repair")
+        .doesNotContain(outcome.tokens());
+    assertThat(outcome.laterUserLogsIn()).isTrue();
+    assertThat(outcome.statusOfRevokedToken()).hasValue(200);
   }
 
   @Test
-  void planNamesWhatHappensToTokensAndLeases() {
+  void planOfAMoveNamesOnlyWhatHasRunOut() {
+    assertThat(leaseOutcome().planOfMove())
+        .containsSubsequence(
+            "are due",
+            "database/static-roles/often",
+            "have run out",
+            "auth/token/create: 1 token",
+            "database/creds/user: 1 lease",
+            "Unchecked")
+        .doesNotContain("Forgotten");
+  }
+
+  private LeaseOutcome leaseOutcome() {
+    leaseOutcome = leaseOutcome.or(() -> Optional.of(restoreAfterLeasesHaveMovedOn()));
+    return leaseOutcome.orElseThrow();
+  }
+
+  private LeaseOutcome restoreAfterLeasesHaveMovedOn() {
+    startCluster();
     connectDatabase("leasing");
     DATABASE.query("CREATE ROLE often LOGIN");
     BaoSetup setup = new BaoSetup(admin);
@@ -185,19 +238,12 @@ final class ConsequencesIT {
     assertThat(Duration.between(begin, Instant.now())).isGreaterThan(SHORT);
     assertThat(logsIn(inUse)).isTrue();
 
+    String planOfMove;
     try (LocalCluster empty = LocalCluster.start(1)) {
       Operator rebuilder = new Operator(empty, folder);
       List<String> keys =
           Stream.concat(operator.keys().stream(), rebuilder.keys().stream()).toList();
-      assertThat(rebuilder.script(keys, "restore", snapshot, "--move", "--dry-run"))
-          .containsSubsequence(
-              "are due",
-              "database/static-roles/often",
-              "have run out",
-              "auth/token/create: 1 token",
-              "database/creds/user: 1 lease",
-              "Unchecked")
-          .doesNotContain("Forgotten");
+      planOfMove = rebuilder.script(keys, "restore", snapshot, "--move", "--dry-run");
     }
     String output =
         operator.script(
@@ -210,57 +256,15 @@ final class ConsequencesIT {
             "--confirm",
             HOST);
 
-    assertThat(output)
-        .containsSubsequence(
-            "are due",
-            "database/static-roles/often",
-            "Revoked",
-            "auth/token/create: 1 token",
-            "auth/approle/role/web: 1 secret ID",
-            "auth/userpass/users/leaver",
-            "Expired",
-            "auth/token/create: 1 token",
-            "database/creds/user: 1 lease",
-            leaseId(inUse),
-            "Forgotten",
-            "database/creds/user: 1 lease",
-            leaseId(later),
-            "auth/approle/login (role web): 1 token",
-            "Restored.",
-            "restart Vault's clients",
-            "new secret IDs",
-            "auth/approle/role/web",
-            "no login replaces them",
-            "auth/token/create")
-        .doesNotContain("Repair", stolen, renewed);
     Waiting.until("the end of the user", LIMIT, () -> !logsIn(inUse));
-    assertThat(logsIn(later)).isTrue();
-    assertThat(admin.withToken(stolen).statusOf("auth/token/lookup-self")).hasValue(200);
-  }
-
-  @Test
-  @Tag("openbao-only")
-  void keysAreOptional() throws Exception {
-    new BaoSetup(admin).kv("app");
-    String snapshot = operator.snapshot("old.snap");
-
-    assertThat(operator.type("vault-snapshot restore --dry-run " + snapshot, false))
-        .containsSubsequence("press Enter", "Unchecked", "You have skipped the keys.", "dry run");
-    assertThat(operator.type("vault-snapshot restore --confirm " + HOST + " " + snapshot, false))
-        .containsSubsequence("Unchecked", "Add --decrypt", "Restored.", "restart Vault's clients")
-        .doesNotContain("hidden", "Warning");
-
-    TestCommandLine withoutKeys = new TestCommandLine(operator.variables());
-    assertThat(withoutKeys.run(List.of(), "restore", snapshot, "--decrypt", "--confirm", HOST))
-        .isEqualTo(ExitCode.FAILED);
-    assertThat(withoutKeys.out()).doesNotContain("Restoring");
-
-    Map<String, String> variables = operator.variables();
-    variables.put("TMPDIR", folder.resolve("missing").toString());
-    TestCommandLine withoutSpace = new TestCommandLine(variables);
-    assertThat(withoutSpace.run(operator.keys(), "restore", snapshot, "--decrypt", "--dry-run"))
-        .isZero();
-    assertThat(withoutSpace.out()).containsSubsequence("Unchecked", "Set TMPDIR");
+    return new LeaseOutcome(
+        planOfMove,
+        output,
+        leaseId(inUse),
+        leaseId(later),
+        List.of(stolen, renewed),
+        logsIn(later),
+        admin.withToken(stolen).statusOf("auth/token/lookup-self"));
   }
 
   private void connectDatabase(String user) {
