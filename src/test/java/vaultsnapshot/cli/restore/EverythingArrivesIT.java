@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
@@ -67,7 +72,38 @@ final class EverythingArrivesIT {
   private static PostgresServer database;
   private static String plugins;
 
-  private record Original(Everything data, String snapshot, List<String> keys) {}
+  private static final Map<List<Product>, Arrival> ARRIVALS = new HashMap<>();
+  private static Optional<NewVault> newVault = Optional.empty();
+
+  /**
+   * A cluster's data. The differences are those of the cluster itself, after it has lost a user.
+   */
+  private record Original(
+      Everything data, String snapshot, List<String> keys, List<Difference> differences) {}
+
+  /**
+   * What happened in one target, which first recovers items, then becomes a copy, and then moves.
+   */
+  private record Arrival(
+      Recovery recovery,
+      Result occupiedName,
+      RecoveredCa ca,
+      Restoration copy,
+      Restoration move,
+      int trailingLogs,
+      List<Integer> rootTokens,
+      List<Integer> rootTokensWithoutParent) {}
+
+  private record Recovery(Result result, List<Difference> differences) {}
+
+  /** The comparison follows a later change of the issuer. It is missing if the limit was lost. */
+  private record RecoveredCa(Result result, JsonObject issuer, Optional<Result> comparison) {}
+
+  /** The numbers are the statuses of two items that only OpenBao can hold. */
+  private record Restoration(
+      String output, List<Difference> differences, int sealedNamespace, int namespaceQuota) {}
+
+  private record NewVault(Result dataOfVault, Result dataOfOpenBao, Result weakToken) {}
 
   @BeforeAll
   static void start() throws IOException {
@@ -84,19 +120,13 @@ final class EverythingArrivesIT {
                   json("{'seal':'seal \"shamir\" {\nshares = 1\nthreshold = 1\n}'}"));
         }
         Path snapshot = cluster.admin().snapshot(folder.resolve(product + ".snap"));
-        ORIGINALS.put(product, new Original(data, snapshot.toString(), keys(cluster)));
-        checkComparison(data, cluster.admin());
+        cluster.admin().delete("auth/userpass/users/ann");
+        ORIGINALS.put(
+            product,
+            new Original(
+                data, snapshot.toString(), keys(cluster), data.differences(cluster.admin())));
       }
     }
-  }
-
-  /** The comparison must find a change, and nothing else. */
-  private static void checkComparison(Everything data, BaoApi admin) {
-    admin.delete("auth/userpass/users/ann");
-    assertThat(data.differences(admin))
-        .isNotEmpty()
-        .allMatch(difference -> difference.isNamedIn("Left out: auth/userpass/users/ann."))
-        .noneMatch(difference -> difference.isNamedIn("auth/userpass/users/an, auth/user"));
   }
 
   @AfterAll
@@ -121,62 +151,177 @@ final class EverythingArrivesIT {
         sealKeys);
   }
 
+  static Stream<Arguments> directions() {
+    return Stream.of(Product.values())
+        .flatMap(from -> Stream.of(Product.values()).map(to -> Arguments.of(from, to)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"VAULT,VAULT", "VAULT,OPENBAO", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
-  void recoverCopyAndMove(Product from, Product to) {
+  @EnumSource
+  void comparisonFindsAChangeAndNothingElse(Product product) {
+    assertThat(ORIGINALS.get(product).differences())
+        .isNotEmpty()
+        .allMatch(difference -> difference.isNamedIn("Left out: auth/userpass/users/ann."))
+        .noneMatch(difference -> difference.isNamedIn("auth/userpass/users/an, auth/user"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void recoverNamesEachDifference(Product from, Product to) {
+    Recovery recovery = arrival(from, to).recovery();
+    Result done = recovery.result();
+
+    assertThat(done.out().matches("(?s).*acl/restricted: [^\n]*allows more than before.*"))
+        .as(done.out())
+        .isEqualTo(from != to);
+    assertNamed(
+        recovery.differences(),
+        done.err() + done.out().replaceFirst("(?s).*?(?=These parts don't|$)", ""),
+        from == to ? "" : ONLY_IN.get(from));
+    assertThat(done.exitCode())
+        .as(done.err())
+        .isEqualTo(from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void recoverRefusesTheNameOfAnotherKey(Product from, Product to) {
+    assertThat(arrival(from, to).occupiedName().err()).contains("another key with this name");
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void limitAndChainOfACaComeBackOrAreNamed(Product from, Product to) {
+    RecoveredCa ca = arrival(from, to).ca();
+
+    assertThat(Json.texts(ca.issuer(), "manual_chain")).hasSize(2);
+    if (losesLimitOfCa(from, to)) {
+      assertThat(ca.result().out()).contains("leaf_not_after_behavior (so it may allow more");
+    } else {
+      assertThat(Json.text(ca.issuer(), "leaf_not_after_behavior"))
+          .hasValue(from == VAULT ? "always_enforce_err" : "truncate");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"VAULT,VAULT", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
+  void laterChangeOfACaIsNoticed(Product from, Product to) {
+    assertThat(arrival(from, to).ca().comparison().orElseThrow().out())
+        .contains("change leaf_not_after_behavior", "change manual_chain");
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void copyNamesEachDifference(Product from, Product to) {
+    Restoration copy = arrival(from, to).copy();
+
+    assertThat(copy.output())
+        .contains(
+            "All its other tokens and logins end",
+            "the original's systems: database/",
+            "It wasn't checked whether the engines and login methods answer",
+            "No node needs a restart");
+    assertDifferences(from, to, copy.differences(), copy.output(), NOT_IN_COPY);
+    assertThat(copy.sealedNamespace()).isEqualTo(404);
+    assertThat(copy.output().contains("sealed/")).isEqualTo(from == OPENBAO);
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void moveNamesEachDifference(Product from, Product to) {
+    Restoration move = arrival(from, to).move();
+    int status = from == OPENBAO && to == OPENBAO ? 200 : 404;
+
+    assertThat(move.output()).doesNotContain("and login methods answer, because");
+    assertDifferences(from, to, move.differences(), move.output(), "");
+    assertThat(move.sealedNamespace()).isEqualTo(status);
+    assertThat(move.namespaceQuota()).isEqualTo(status);
+    assertThat(move.output().contains("users yourself: team/child/database/creds/app/"))
+        .isEqualTo(from == OPENBAO && to == VAULT);
+    assertThat(move.output().contains("sealed/")).isEqualTo(from == OPENBAO);
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void planOfAMoveNamesPoliciesThatAllowMore(Product from, Product to) {
+    String moved = arrival(from, to).move().output();
+
+    assertThat(
+            Stream.of("restricted", "listing", "values")
+                .filter(policy ->
+                    moved.matches(
+                        "(?s).*\nBackup [^\n]*\n(Warning [^\n]*(\n +[^\n]*)*\n)?Wider [^\n]*(\n +[^\n]*)*sys/policies/acl/"
+                            + policy
+                            + ".*")))
+        .as(moved)
+        .hasSize(from == to ? 0 : from == VAULT ? 2 : 3);
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void targetKeepsItsAutopilotSettings(Product from, Product to) {
+    assertThat(arrival(from, to).trailingLogs()).isEqualTo(777);
+  }
+
+  @ParameterizedTest
+  @MethodSource("directions")
+  void targetKeepsItsRootTokens(Product from, Product to) {
+    Arrival arrival = arrival(from, to);
+
+    assertThat(arrival.rootTokens()).containsOnly(200);
+    assertThat(arrival.rootTokensWithoutParent())
+        .as("they still end with their parent")
+        .containsOnly(403);
+  }
+
+  private static Arrival arrival(Product from, Product to) {
+    return ARRIVALS.computeIfAbsent(List.of(from, to), _ -> recoverCopyAndMove(from, to));
+  }
+
+  private static Arrival recoverCopyAndMove(Product from, Product to) {
     boolean bothOpenBao = from == OPENBAO && to == OPENBAO;
     try (LocalCluster target =
         bothOpenBao ? start(to, "/dev/null", SEAL_KEY) : start(to, "/dev/null")) {
       BaoApi admin = target.admin();
-      checkRecover(from, to, target);
-      checkRecoverOfCa(from, to, target);
+      Recovery recovery = recover(from, target);
+      Result occupiedName = recoverToOccupiedName(from, target);
+      RecoveredCa ca = recoverCa(from, to, target);
+
       admin.post(AUTOPILOT, json("{'max_trailing_logs':777}"));
       List<String> rootTokens =
           List.of(
               token(admin, "{}"), token(admin, "{'ttl':'1h'}"), token(admin, "{'id':'chosen'}"));
       new BaoSetup(admin)
           .policy("admin", "path \"*\" { capabilities = [\"read\", \"update\", \"list\"] }");
+      CommandRunner withoutRoot =
+          new CommandRunner(variables(target, token(admin, "{'policies':['admin']}")));
+      Restoration copy = restore(from, target, withoutRoot::answer, "--copy");
+      CommandLineProcess packaged =
+          new CommandLineProcess(folder, variables(target, target.keys().rootToken()));
+      Restoration move = restore(from, target, packaged::answer, "--move");
 
-      String copied = restore(from, target, token(admin, "{'policies':['admin']}"), "--copy");
-      assertThat(copied)
-          .contains(
-              "All its other tokens and logins end",
-              "the original's systems: database/",
-              "It wasn't checked whether the engines and login methods answer",
-              "No node needs a restart");
-      assertDifferences(from, to, admin, copied, NOT_IN_COPY);
-      assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(404);
-
-      String moved = restore(from, target, target.keys().rootToken(), "--move");
-      assertThat(moved).doesNotContain("and login methods answer, because");
-      assertThat(
-              Stream.of("restricted", "listing", "values")
-                  .filter(policy ->
-                      moved.matches(
-                          "(?s).*\nBackup [^\n]*\n(Warning [^\n]*(\n +[^\n]*)*\n)?Wider [^\n]*(\n +[^\n]*)*sys/policies/acl/"
-                              + policy
-                              + ".*")))
-          .as(moved)
-          .hasSize(from == to ? 0 : from == VAULT ? 2 : 3);
-      assertDifferences(from, to, admin, moved, "");
-      assertThat(admin.statusOf("sys/namespaces/sealed")).hasValue(bothOpenBao ? 200 : 404);
-      assertThat(admin.statusOf("sys/quotas/rate-limit/special")).hasValue(bothOpenBao ? 200 : 404);
-      assertThat(moved.contains("users yourself: team/child/database/creds/app/"))
-          .isEqualTo(from == OPENBAO && to == VAULT);
-      assertThat(List.of(copied, moved))
-          .allMatch(text -> text.contains("sealed/") == (from == OPENBAO));
-
-      assertThat(admin.get(AUTOPILOT).data().get("max_trailing_logs").getAsInt()).isEqualTo(777);
-      rootTokens.forEach(token -> admin.withToken(token).get("sys/mounts"));
+      int trailingLogs = admin.get(AUTOPILOT).data().get("max_trailing_logs").getAsInt();
+      List<Integer> withParent = statuses(admin, rootTokens);
       admin.post("auth/token/revoke-self");
-      assertThat(rootTokens)
-          .as("they still end with their parent")
-          .allMatch(
-              token -> admin.withToken(token).statusOf("sys/mounts").equals(Optional.of(403)));
+      return new Arrival(
+          recovery,
+          occupiedName,
+          ca,
+          copy,
+          move,
+          trailingLogs,
+          withParent,
+          statuses(admin, rootTokens));
     }
   }
 
-  private static void checkRecover(Product from, Product to, LocalCluster target) {
+  private static List<Integer> statuses(BaoApi admin, List<String> tokens) {
+    return tokens.stream()
+        .map(token -> admin.withToken(token).statusOf("sys/mounts").orElseThrow())
+        .toList();
+  }
+
+  private static Recovery recover(Product from, LocalCluster target) {
     Original original = ORIGINALS.get(from);
     List<String> answers = new ArrayList<>(original.keys());
     answers.addAll(List.of("yes", "yes"));
@@ -194,71 +339,66 @@ final class EverythingArrivesIT {
                 "--snapshot",
                 original.snapshot());
     List<Difference> differences =
-        original.data().differences(target.admin()).stream()
+        original
+            .data()
+            .differences(target.admin(), List.of("kv1/", "transit/", "sys/policies/acl/"))
+            .stream()
             .filter(difference ->
                 difference
                     .path()
                     .matches(
                         "kv1/.*|transit/keys/(?!ending).*|sys/policies/acl/(reader|special|ending)"))
             .toList();
-    assertThat(done.out().matches("(?s).*acl/restricted: [^\n]*allows more than before.*"))
-        .as(done.out())
-        .isEqualTo(from != to);
-    assertNamed(
-        differences,
-        done.err() + done.out().replaceFirst("(?s).*?(?=These parts don't|$)", ""),
-        from == to ? "" : ONLY_IN.get(from));
-    assertThat(done.exitCode())
-        .as(done.err())
-        .isEqualTo(from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
-
-    target.admin().post("transit/keys/new", json("{'type':'hmac','key_size':32}"));
-    Result occupied =
-        new CommandRunner(variables(target, target.keys().rootToken()))
-            .answer(
-                answers,
-                "recover",
-                "transit/keys/hmac",
-                "--to",
-                "transit/keys/new",
-                "--snapshot",
-                original.snapshot());
-    assertThat(occupied.err()).contains("another key with this name");
+    return new Recovery(done, differences);
   }
 
-  /** The CA's limit and chain come back or are named, and a later change of them is noticed. */
-  private static void checkRecoverOfCa(Product from, Product to, LocalCluster target) {
+  private static Result recoverToOccupiedName(Product from, LocalCluster target) {
+    Original original = ORIGINALS.get(from);
+    List<String> answers = new ArrayList<>(original.keys());
+    answers.addAll(List.of("yes", "yes"));
+    target.admin().post("transit/keys/new", json("{'type':'hmac','key_size':32}"));
+    return new CommandRunner(variables(target, target.keys().rootToken()))
+        .answer(
+            answers,
+            "recover",
+            "transit/keys/hmac",
+            "--to",
+            "transit/keys/new",
+            "--snapshot",
+            original.snapshot());
+  }
+
+  private static RecoveredCa recoverCa(Product from, Product to, LocalCluster target) {
     Original original = ORIGINALS.get(from);
     List<String> answers = new ArrayList<>(original.keys());
     answers.add("yes");
     CommandRunner cli = new CommandRunner(variables(target, target.keys().rootToken()));
     Result done = cli.answer(answers, "recover", "pki/issuer/", "--snapshot", original.snapshot());
-
     JsonObject issuer = target.admin().get("pki/issuer/special").data();
-    assertThat(Json.texts(issuer, "manual_chain")).hasSize(2);
-    if (from == VAULT && to == OPENBAO) {
-      assertThat(done.out()).contains("leaf_not_after_behavior (so it may allow more");
-    } else {
-      assertThat(Json.text(issuer, "leaf_not_after_behavior"))
-          .hasValue(from == VAULT ? "always_enforce_err" : "truncate");
-      target
-          .admin()
-          .post("pki/issuer/special", json("{'issuer_name':'special','manual_chain':['self']}"));
-      Result compared =
-          cli.answer(
-              original.keys(),
-              "recover",
-              "pki/issuer/special",
-              "--overwrite",
-              "--dry-run",
-              "--snapshot",
-              original.snapshot());
-      assertThat(compared.out()).contains("change leaf_not_after_behavior", "change manual_chain");
+    if (losesLimitOfCa(from, to)) {
+      return new RecoveredCa(done, issuer, Optional.empty());
     }
+    target
+        .admin()
+        .post("pki/issuer/special", json("{'issuer_name':'special','manual_chain':['self']}"));
+    Result compared =
+        cli.answer(
+            original.keys(),
+            "recover",
+            "pki/issuer/special",
+            "--overwrite",
+            "--dry-run",
+            "--snapshot",
+            original.snapshot());
+    return new RecoveredCa(done, issuer, Optional.of(compared));
+  }
+
+  private static boolean losesLimitOfCa(Product from, Product to) {
+    return from == VAULT && to == OPENBAO;
   }
 
   @ParameterizedTest
-  @CsvSource({"VAULT,VAULT", "VAULT,OPENBAO", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
+  @MethodSource("directions")
   void open(Product from, Product to) throws IOException {
     Original original = ORIGINALS.get(from);
     Running opened =
@@ -267,62 +407,82 @@ final class EverythingArrivesIT {
     try {
       BaoApi admin = opened.awaitTemporaryServer();
       assertDifferences(
-          from, to, admin, Files.readString(opened.err()), NOT_IN_COPY + "|" + NOT_IN_OPENED);
+          from,
+          to,
+          original.data().differences(admin),
+          Files.readString(opened.err()),
+          NOT_IN_COPY + "|" + NOT_IN_OPENED);
     } finally {
       opened.interrupt().await();
     }
   }
 
   @Test
-  void newVaultCountsAsNewAndRefusesWhatItCouldNotUse() {
+  void newVaultCountsAsNew() {
+    assertThat(newVault().dataOfVault().out()).contains("Data now  nothing");
+  }
+
+  @Test
+  void newVaultNeedsAMoveForDataOfOpenBao() {
+    assertThat(newVault().dataOfOpenBao().err()).contains("Leave out --new-cluster and use --move");
+  }
+
+  @Test
+  void moveToTheOtherProductNeedsPermissionToReadThePlugins() {
+    assertThat(newVault().weakToken().err())
+        .contains("path \"sys/plugins/catalog\"", "The cluster was not changed");
+  }
+
+  private static NewVault newVault() {
+    newVault = newVault.or(() -> Optional.of(tryNewVault()));
+    return newVault.orElseThrow();
+  }
+
+  private static NewVault tryNewVault() {
     String snapshot = ORIGINALS.get(OPENBAO).snapshot();
     try (LocalCluster target = LocalCluster.start(VAULT, 1)) {
       CommandRunner root = new CommandRunner(variables(target, target.keys().rootToken()));
-      assertThat(root.run("restore", ORIGINALS.get(VAULT).snapshot(), "--new-cluster").out())
-          .contains("Data now  nothing");
-      assertThat(root.run("restore", snapshot, "--new-cluster").err())
-          .contains("Leave out --new-cluster and use --move");
-
+      Result dataOfVault = root.run("restore", ORIGINALS.get(VAULT).snapshot(), "--new-cluster");
+      Result dataOfOpenBao = root.run("restore", snapshot, "--new-cluster");
       new BaoSetup(target.admin())
           .policy("restore", "path \"sys/storage/*\" { capabilities = [\"read\", \"update\"] }");
-      Result refused =
-          cli(target, token(target.admin(), "{'policies':['restore']}"))
-              .answer(List.of(), "restore", snapshot, "--move");
-      assertThat(refused.err())
-          .contains("path \"sys/plugins/catalog\"", "The cluster was not changed");
+      CommandRunner weak =
+          new CommandRunner(variables(target, token(target.admin(), "{'policies':['restore']}")));
+      return new NewVault(dataOfVault, dataOfOpenBao, weak.run("restore", snapshot, "--move"));
     }
   }
 
-  private static String restore(Product from, LocalCluster target, String token, String mode) {
+  private static Restoration restore(
+      Product from,
+      LocalCluster target,
+      BiFunction<List<String>, String[], Result> cli,
+      String mode) {
     Original original = ORIGINALS.get(from);
     List<String> answers = new ArrayList<>(original.keys());
     answers.addAll(keys(target));
-    Result done =
-        cli(target, token)
-            .answer(
-                answers,
-                "restore",
-                original.snapshot(),
-                mode,
-                "--no-backup",
-                "--confirm",
-                "127.0.0.1");
+    String[] command = {
+      "restore", original.snapshot(), mode, "--no-backup", "--confirm", "127.0.0.1"
+    };
+    Result done = cli.apply(answers, command);
     assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
+    assertThat(done.out()).doesNotContain("before-restore");
     assertThat(folder).isDirectoryNotContaining("glob:**before-restore*");
-    return done.out();
+    BaoApi admin = target.admin();
+    return new Restoration(
+        done.out(),
+        original.data().differences(admin),
+        admin.statusOf("sys/namespaces/sealed").orElseThrow(),
+        admin.statusOf("sys/quotas/rate-limit/special").orElseThrow());
   }
 
   private static void assertDifferences(
-      Product from, Product to, BaoApi admin, String output, String allowed) {
+      Product from, Product to, List<Difference> differences, String output, String allowed) {
     // The other lines name whole engines for other reasons.
     String report =
         output
             .replaceFirst("(?s).*?(?=Wider|Left out|To do|$)", "")
             .replaceAll("(Until you change|Each node).*", "");
-    assertNamed(
-        ORIGINALS.get(from).data().differences(admin),
-        report,
-        from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
+    assertNamed(differences, report, from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
   }
 
   private static void assertNamed(List<Difference> differences, String output, String allowed) {
@@ -345,10 +505,6 @@ final class EverythingArrivesIT {
     return keys.threshold() == 0
         ? List.of(LocalNode.sealKey(SEAL_KEY))
         : keys.unsealKeys().subList(0, keys.threshold());
-  }
-
-  private static CommandLineProcess cli(LocalCluster cluster, String token) {
-    return new CommandLineProcess(folder, variables(cluster, token));
   }
 
   private static Map<String, String> variables(LocalCluster cluster, String token) {
