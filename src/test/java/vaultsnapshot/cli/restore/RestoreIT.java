@@ -57,6 +57,9 @@ final class RestoreIT {
   private static LocalCluster staging;
   private static Path stagingSnapshot;
 
+  /** A node whose files are limited to 20 MB can't apply it. */
+  private static Path largeSnapshot;
+
   @BeforeAll
   static void start() throws IOException {
     LocalAws.shared().createBucket(BUCKET);
@@ -64,14 +67,16 @@ final class RestoreIT {
     new BaoSetup(production.admin()).kv("app").write("db", OLD);
     staging = LocalCluster.start(1, "staging-key");
     KvStore store = new BaoSetup(staging.admin()).kv("test");
-    for (int i = 0; i < 26; i++) {
-      store.write("large/" + i, Map.of("text", "x".repeat(700_000)));
-    }
+    store.write("db", OLD);
     Result taken = cli(staging, "staging").run("snapshot", "--json");
     assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
     String key = new Gson().fromJson(taken.out(), JsonObject.class).get("key").getAsString();
     stagingSnapshot = folder.resolve("staging.snap");
     LocalAws.shared().s3().getObject(get -> get.bucket(BUCKET).key(key), stagingSnapshot);
+    for (int i = 0; i < 26; i++) {
+      store.write("large/" + i, Map.of("text", "x".repeat(700_000)));
+    }
+    largeSnapshot = staging.admin().snapshot(folder.resolve("large.snap"));
   }
 
   @AfterAll
@@ -100,16 +105,39 @@ final class RestoreIT {
             production.leader().address().toString(),
             "secrets engines app/");
     assertThat(fromS3.err()).contains("expected '127.0.0.1'", "The cluster was not changed");
-    assertThat(wrongVariable.run("restore", "newest", "--confirm", "typed-key").err())
+    assertUnchanged(stored);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void wrongHostNameIsNotRepeated() {
+    List<String> stored = keys();
+
+    assertThat(cli(production, "staging").run("restore", "newest", "--confirm", "typed-key").err())
         .contains("Wrong host name")
         .doesNotContain("typed-key");
+    assertUnchanged(stored);
+  }
+
+  @Test
+  void fileOfAnotherClusterNeedsTheHostName() {
+    List<String> stored = keys();
 
     Result fromFile =
-        wrongVariable.run("restore", stagingSnapshot.toString(), "--confirm", "staging");
+        cli(production, "staging")
+            .run("restore", stagingSnapshot.toString(), "--confirm", "staging");
+
     assertThat(fromFile.exitCode()).as(fromFile.err()).isEqualTo(ExitCode.USAGE);
     assertThat(fromFile.out())
         .contains("another cluster: nodes " + staging.leader().clusterAddress())
         .containsPattern("Taken +20\\d\\d-");
+
+    assertUnchanged(stored);
+  }
+
+  @Test
+  void dryRunOfAMoveChangesNothing() {
+    List<String> stored = keys();
 
     Result dry =
         cli(production, "production")
@@ -118,6 +146,10 @@ final class RestoreIT {
     assertThat(dry.out())
         .contains("Data now", CommandContext.DRY_RUN)
         .doesNotContain("this is a move");
+    assertUnchanged(stored);
+  }
+
+  private static void assertUnchanged(List<String> stored) {
     checkEveryNode(production.keys().rootToken(), "app/db", 200);
     assertThat(keys()).as("no backup of production in staging's folder").isEqualTo(stored);
   }
@@ -145,34 +177,6 @@ final class RestoreIT {
     }
   }
 
-  /** OpenBao's seal here is static, so this test starts Vault itself, and needs only one run. */
-  @Test
-  @Tag("vault")
-  @Tag("openbao-only")
-  void kmsKeyIsUsedWithoutAskingButNotNeeded() throws IOException {
-    try (LocalCluster cluster = LocalCluster.start(Product.VAULT, 1, "staging-key");
-        RefusingPort kms = new RefusingPort()) {
-      new BaoSetup(cluster.admin()).kv("app").write("db", OLD);
-      Operator operator = new Operator(cluster, folder);
-      String snapshot = operator.snapshot("own.snap");
-      new KvStore(cluster.admin(), "app").write("db", NEW);
-      Map<String, String> variables = operator.variables();
-
-      assertThat(
-              new CommandRunner(variables)
-                  .run("restore", snapshot, "--dry-run", "--confirm", HOST)
-                  .out())
-          .contains("1 changed")
-          .doesNotContain("Unchecked");
-      variables.put("AWS_ENDPOINT_URL_KMS", kms.address().toString());
-      Result done =
-          new CommandLineProcess(folder, variables).run("restore", snapshot, "--confirm", HOST);
-
-      assertThat(done.exitCode()).as(done.err()).isZero();
-      assertThat(done.out()).containsSubsequence("Unchecked", "KMS", "Restored.");
-    }
-  }
-
   /**
    * Staging still runs. If the snapshot wasn't rewritten, Vault's standbys would leave production.
    */
@@ -186,7 +190,7 @@ final class RestoreIT {
         .containsSubsequence("this is a move", "add --copy", "add --move");
     assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
-    checkEveryNode(staging.keys().rootToken(), "test/large/0", 200);
+    checkEveryNode(staging.keys().rootToken(), "test/db", 200);
 
     Result copy =
         cli(production, production.leader().address(), "staging", staging.keys().rootToken())
@@ -244,7 +248,7 @@ final class RestoreIT {
     leader.limitFileSize(20_000_000);
 
     Result failed =
-        cli(production, "production").run("restore", stagingSnapshot.toString(), "--confirm", HOST);
+        cli(production, "production").run("restore", largeSnapshot.toString(), "--confirm", HOST);
 
     assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
     assertThat(failed.out()).doesNotContain("Restored");
@@ -261,7 +265,7 @@ final class RestoreIT {
       single.leader().limitFileSize(20_000_000);
       Result failed =
           new CommandLineProcess(folder, cli(single, "single").variables())
-              .run("restore", stagingSnapshot.toString(), "--confirm", "single");
+              .run("restore", largeSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
           .contains("It is unclear whether the cluster was changed", "log says why");
@@ -313,7 +317,7 @@ final class RestoreIT {
       node.kill();
       node.configure(List.of(), "staging-key");
       node.start();
-      assertThat(shamir.admin().withToken(staging.keys().rootToken()).statusOf("test/large/0"))
+      assertThat(shamir.admin().withToken(staging.keys().rootToken()).statusOf("test/db"))
           .isEqualTo(Optional.of(200));
     }
   }

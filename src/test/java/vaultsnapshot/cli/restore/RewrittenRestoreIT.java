@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.FakeKms;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.recovery.restore.Stage;
@@ -105,7 +106,7 @@ final class RewrittenRestoreIT {
   @Test
   void originalDoesNotBecomeItsOwnCopy() {
     Result refused =
-        cli(original, Map.of())
+        runner(original, Map.of())
             .answer(keys(original), "restore", snapshot, "--copy", "--confirm", "127.0.0.1");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(refused.err()).contains("itself", "The cluster was not changed");
@@ -117,7 +118,7 @@ final class RewrittenRestoreIT {
       List<String> answers = new ArrayList<>(keys(original));
       answers.addAll(TYPED_SEAL_KEY);
       Result done =
-          cli(target, Map.of())
+          runner(target, Map.of())
               .answer(answers, "restore", snapshot, "--move", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(done.out())
@@ -150,7 +151,7 @@ final class RewrittenRestoreIT {
     Path oddFolder = Files.createDirectory(parent.resolve("a $(b)"));
     Map<String, String> production =
         Map.of("SNAPSHOT_BUCKET", BUCKET, "CLUSTER_NAME", "production");
-    assertThat(cli(original, production).run("snapshot").exitCode()).isZero();
+    assertThat(runner(original, production).run("snapshot").exitCode()).isZero();
     try (LocalCluster staging = LocalCluster.start(1)) {
       new BaoSetup(staging.admin()).kv("present").write("data", VALUE);
       Result done =
@@ -159,7 +160,7 @@ final class RewrittenRestoreIT {
                   keys(original, staging), "restore", "newest", "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.err()).isZero();
       assertThat(done.out()).contains("vault-snapshot restore '" + oddFolder, "--no-backup");
-      assertThat(cli(original, production).run("list").out()).contains("1 of 1");
+      assertThat(runner(original, production).run("list").out()).contains("1 of 1");
     }
   }
 
@@ -218,7 +219,7 @@ final class RewrittenRestoreIT {
       List<String> answers = new ArrayList<>(keys(cluster));
       answers.addAll(present.unsealKeys());
       Result done =
-          cli(cluster, BUCKET_SETTINGS)
+          runner(cluster, BUCKET_SETTINGS)
               .answer(answers, "restore", old.toString(), "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
       LocalNode node = cluster.leader();
@@ -292,7 +293,7 @@ final class RewrittenRestoreIT {
       List<String> answers = new ArrayList<>(TYPED_SEAL_KEY);
       answers.addAll(keys(target));
       Result done =
-          cli(target, BUCKET_SETTINGS)
+          runner(target, BUCKET_SETTINGS)
               .answer(answers, "restore", taken.toString(), "--copy", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(target.admin().statusOf("rabbitmq/roles/app")).isEqualTo(Optional.of(200));
@@ -315,6 +316,11 @@ final class RewrittenRestoreIT {
       lines.addAll(keys.unsealKeys().subList(0, keys.threshold()));
     }
     return lines;
+  }
+
+  /** Use it for commands that write no backup into the current folder. */
+  private static CommandRunner runner(LocalCluster cluster, Map<String, String> bucket) {
+    return new CommandRunner(variables(cluster, bucket));
   }
 
   private static CommandLineProcess cli(LocalCluster cluster, Map<String, String> bucket) {

@@ -1,0 +1,69 @@
+package vaultsnapshot.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.CommandLineProcess;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.KvStore;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+
+/**
+ * Vault restores its own snapshot. The command may use the KMS key of the seal, or can't reach it.
+ */
+@Tag("vault")
+final class KmsRestoreIT {
+  @TempDir private static Path folder;
+  @AutoClose private static LocalCluster cluster;
+  private static Operator operator;
+  private static String snapshot;
+
+  @BeforeAll
+  static void start() {
+    cluster = LocalCluster.start(Product.VAULT, 1, "own-key");
+    operator = new Operator(cluster, folder);
+    new BaoSetup(cluster.admin()).kv("app").write("db", Map.of("password", "old"));
+    snapshot = operator.snapshot("own.snap");
+  }
+
+  @BeforeEach
+  void changeTheSecret() {
+    new KvStore(cluster.admin(), "app").write("db", Map.of("password", "new"));
+  }
+
+  @Test
+  void keyIsUsedWithoutAsking() {
+    Result plan =
+        new CommandRunner(operator.variables())
+            .run("restore", snapshot, "--dry-run", "--confirm", Operator.HOST);
+
+    assertThat(plan.out()).contains("1 changed").doesNotContain("Unchecked");
+  }
+
+  @Test
+  void keyIsNotNeeded() throws IOException {
+    try (RefusingPort kms = new RefusingPort()) {
+      Map<String, String> variables = operator.variables();
+      variables.put("AWS_ENDPOINT_URL_KMS", kms.address().toString());
+
+      Result done =
+          new CommandLineProcess(folder, variables)
+              .run("restore", snapshot, "--confirm", Operator.HOST);
+
+      assertThat(done.exitCode()).as(done.err()).isZero();
+      assertThat(done.out()).containsSubsequence("Unchecked", "KMS", "Restored.");
+    }
+  }
+}
