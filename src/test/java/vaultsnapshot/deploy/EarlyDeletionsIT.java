@@ -90,18 +90,34 @@ final class EarlyDeletionsIT {
     assertThat(deletedEarly(policyOfPage(), Map.of())).isEmpty();
   }
 
-  @Test
-  void laterSnapshotCantShortenTheDays() throws IOException {
+  /** Returns the key of the deleted snapshot. */
+  private String deleteMonthlyAfterASnapshotWithFewerDays() {
     String monthly = storeSnapshots(USUAL);
     store(key(Instant.now()), "1,1,1,1");
     delete(monthly);
+    return monthly;
+  }
+
+  @Test
+  void laterSnapshotCantShortenTheDays() throws IOException {
+    String monthly = deleteMonthlyAfterASnapshotWithFewerDays();
 
     assertThat(deletedEarly(policyOfPage(), Map.of())).containsExactly(monthly);
+  }
+
+  @Test
+  void deletionIsReportedIfTheDeletedVersionCantBeRead() {
+    String monthly = deleteMonthlyAfterASnapshotWithFewerDays();
+
     assertThat(deletedEarly(Policies.allBut("s3:GetObjectVersion"), Map.of()))
         .containsExactly(monthly);
-    assertThat(deletedEarly(policyOfPage(), Map.of("RETENTION_DAYS", "1,1,1,1")))
-        .as("the user has lowered the days")
-        .isEmpty();
+  }
+
+  @Test
+  void userCanShortenTheDays() throws IOException {
+    deleteMonthlyAfterASnapshotWithFewerDays();
+
+    assertThat(deletedEarly(policyOfPage(), Map.of("RETENTION_DAYS", "1,1,1,1"))).isEmpty();
   }
 
   @Test

@@ -38,6 +38,8 @@ final class FindBucketIT {
   private static final String SECOND_KEY =
       SECOND.addSnapshot(Instant.parse("2026-01-01T00:00:00Z"));
 
+  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.start(1);
+
   @TempDir private Path folder;
   @AutoClose private final GuardedCommands cli = new GuardedCommands(Policies.allBut());
 
@@ -54,17 +56,48 @@ final class FindBucketIT {
   @Test
   void samConfigNamesTheStack() throws IOException {
     configure(FIRST.name);
-    assertThat(cli.run("list").out()).contains(FIRST_KEY);
-    assertThat(cli.run("list --cluster " + SECOND.name).out()).contains(SECOND_KEY);
-    assertThat(cli.run("list --cluster other").err()).contains("backs up other", SECOND.name);
 
+    assertThat(cli.run("list").out()).contains(FIRST_KEY);
+  }
+
+  @Test
+  void optionFindsAStackThatSamConfigLacks() throws IOException {
+    configure(FIRST.name);
+
+    assertThat(cli.run("list --cluster " + SECOND.name).out()).contains(SECOND_KEY);
+  }
+
+  @Test
+  void unknownClusterIsRefusedWithThoseThatExist() throws IOException {
+    configure(FIRST.name);
+
+    assertThat(cli.run("list --cluster other").err()).contains("backs up other", SECOND.name);
+  }
+
+  @Test
+  void severalClustersNeedTheOption() throws IOException {
     configure(FIRST.name, SECOND.name);
+
     Result unclear = cli.run("list");
+
     assertThat(unclear.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(unclear.err()).contains(FIRST.name, SECOND.name, "--cluster NAME");
     assertThat(cli.run("kv list --cluster " + SECOND.name).err()).contains(SECOND_KEY);
+  }
+
+  @Test
+  void variableChoosesAmongSeveralClusters() throws IOException {
+    configure(FIRST.name, SECOND.name);
     cli.variables.put("CLUSTER_NAME", SECOND.name);
+
     assertThat(cli.run("list").out()).contains(SECOND_KEY);
+  }
+
+  @Test
+  void optionThatDiffersFromTheVariableIsRefused() throws IOException {
+    configure(FIRST.name, SECOND.name);
+    cli.variables.put("CLUSTER_NAME", SECOND.name);
+
     assertThat(cli.run("snapshot --cluster " + FIRST.name).err())
         .contains("differs from CLUSTER_NAME");
   }
@@ -77,43 +110,77 @@ final class FindBucketIT {
   }
 
   @Test
-  void variablesFilesAndAddressesNeedNoStack() throws IOException {
+  void fileNeedsNoStack() throws IOException {
     configure(FIRST.name);
     Path file = Files.write(folder.resolve("raft.snap"), SyntheticSnapshot.small(1));
+
     assertThat(cli.run("verify " + file).out()).startsWith("good");
     assertThat(cli.run("verify --cluster %s %s".formatted(FIRST.name, file)).out())
         .startsWith("good");
+    assertNoStackWasRead();
+  }
+
+  @Test
+  void addressInS3NeedsNoStack() throws IOException {
+    configure(FIRST.name);
+
     assertThat(cli.run("verify s3://%s/%s".formatted(SECOND.name, SECOND_KEY)).out())
         .contains(SECOND_KEY);
+    assertNoStackWasRead();
+  }
+
+  @Test
+  void bucketOfTheVariableNeedsNoStack() throws IOException {
+    configure(FIRST.name);
     cli.variables.put("SNAPSHOT_BUCKET", SECOND.name);
+
     assertThat(cli.run("list").out()).contains(SECOND_KEY);
     assertThat(cli.run("list --cluster " + SECOND.name).out()).contains(SECOND_KEY);
+    assertNoStackWasRead();
+  }
+
+  private void assertNoStackWasRead() {
     assertThat(cli.guard.used()).noneMatch(action -> action.startsWith("cloudformation:"));
   }
 
   @Test
-  void snapshotAndRestoreWriteIntoTheBucketOnlyWithTheOption() throws IOException {
-    try (LocalCluster cluster = LocalCluster.start(1);
-        StandInStack stack = new StandInStack(Map.of())) {
-      configure(stack.name);
-      SampleData.create(cluster.admin());
-      cli.variables.put("VAULT_TOKEN", cluster.keys().rootToken());
-      cli.variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
-      assertThat(cli.run("snapshot --cluster " + stack.name).err())
-          .contains("VAULT_ADDR isn't set");
+  void stackNeverGivesTheAddressOfVault() throws IOException {
+    logIn();
+    cli.variables.remove("VAULT_ADDR");
 
-      cli.variables.put("VAULT_ADDR", cluster.vaultAddress());
-      Result refused = cli.run("snapshot");
-      assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
-      assertThat(refused.err()).contains("--cluster NAME");
-      String address = "s3://%1$s/%1$s/".formatted(stack.name);
-      assertThat(cli.run("snapshot --cluster " + stack.name).out()).startsWith("stored " + address);
+    assertThat(cli.run("snapshot --cluster " + FIRST.name).err()).contains("VAULT_ADDR isn't set");
+  }
 
-      assertThat(cli.run("restore newest --dry-run").out()).contains("a file in this folder");
-      assertThat(cli.run("restore newest --dry-run --cluster " + stack.name).out())
-          .contains(CommandContext.DRY_RUN)
-          .doesNotContain("a file in this folder");
-    }
+  @Test
+  void snapshotWritesIntoTheBucketOnlyWithTheOption() throws IOException {
+    logIn();
+
+    Result refused = cli.run("snapshot");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err()).contains("--cluster NAME");
+    assertThat(cli.run("snapshot --cluster " + FIRST.name).out())
+        .startsWith("stored s3://%1$s/%1$s/".formatted(FIRST.name));
+  }
+
+  @Test
+  void restoreWritesIntoTheBucketOnlyWithTheOption() throws IOException {
+    logIn();
+    SampleData.create(CLUSTER.admin());
+    StatusIT.output(cli.run("snapshot --label to-restore --cluster " + FIRST.name), 0);
+
+    assertThat(cli.run("restore newest --dry-run").out()).contains("a file in this folder");
+    assertThat(cli.run("restore newest --dry-run --cluster " + FIRST.name).out())
+        .contains(CommandContext.DRY_RUN)
+        .doesNotContain("a file in this folder");
+  }
+
+  /** Only the first stack gets the cluster's snapshots, so the second one's newest stays. */
+  private void logIn() throws IOException {
+    configure(FIRST.name);
+    cli.variables.put("VAULT_ADDR", CLUSTER.vaultAddress());
+    cli.variables.put("VAULT_TOKEN", CLUSTER.keys().rootToken());
+    cli.variables.put("VAULT_CACERT", CLUSTER.ca().writePem(folder.resolve("ca.pem")).toString());
   }
 
   @Test

@@ -27,50 +27,53 @@ import vaultsnapshot.support.servers.LocalAws;
 final class StackVersionIT {
   private static final String UPGRADE = "run 'sam build' and 'sam deploy'";
 
+  @AutoClose private static final StandInStack FIRST_VERSION = healthyFirstVersion();
+
   @AutoClose private final GuardedCommands cli = StatusIT.commands(Policies.allBut());
 
   @Test
   void firstVersionGetsANoteAndStaysHealthy() {
-    try (StandInStack stack = healthyFirstVersion()) {
-      Result status = cli.run("status --cluster " + stack.name);
+    Result status = cli.run("status --cluster " + FIRST_VERSION.name);
 
-      assertThat(output(status, 0)).containsPattern("VERSION\n.* 0\\.1\\.0\n");
-      assertThat(status.err()).contains("this command has " + Version.NUMBER, UPGRADE);
-      assertThat(output(cli.run("status --json --cluster " + stack.name), 0))
-          .contains("\"version\": \"0.1.0\"");
-      assertThat(output(cli.run("check --cluster " + stack.name), 0))
-          .contains(UPGRADE)
-          .doesNotContain("early");
-    }
+    assertThat(output(status, 0)).containsPattern("VERSION\n.* 0\\.1\\.0\n");
+    assertThat(status.err()).contains("this command has " + Version.NUMBER, UPGRADE);
+    assertThat(output(cli.run("status --json --cluster " + FIRST_VERSION.name), 0))
+        .contains("\"version\": \"0.1.0\"");
+    assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
+        .contains(UPGRADE)
+        .doesNotContain("early");
   }
 
   @Test
   void checkNamesTheSectionForEarlyLifecycleRules() throws IOException {
-    try (StandInStack stack = healthyFirstVersion()) {
-      LifecycleRule monthly =
-          LifecycleRule.builder()
-              .id("monthly")
-              .status(ExpirationStatus.ENABLED)
-              .filter(filter -> filter.tag(tag -> tag.key("retention").value("monthly")))
-              .expiration(expiration -> expiration.days(400))
-              .build();
-      LocalAws.shared()
-          .s3()
-          .putBucketLifecycleConfiguration(request ->
-              request.bucket(stack.name).lifecycleConfiguration(rules -> rules.rules(monthly)));
+    LifecycleRule monthly =
+        LifecycleRule.builder()
+            .id("monthly")
+            .status(ExpirationStatus.ENABLED)
+            .filter(filter -> filter.tag(tag -> tag.key("retention").value("monthly")))
+            .expiration(expiration -> expiration.days(400))
+            .build();
+    LocalAws.shared()
+        .s3()
+        .putBucketLifecycleConfiguration(request ->
+            request
+                .bucket(FIRST_VERSION.name)
+                .lifecycleConfiguration(rules -> rules.rules(monthly)));
 
-      assertThat(output(cli.run("check --cluster " + stack.name), 0))
+    try {
+      assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
           .contains("an early release, so read \"Early lifecycle rules\" in docs/upgrade.md");
-      assertThat(Page.read("docs/upgrade.md").text()).contains("## Early lifecycle rules\n");
+    } finally {
+      LocalAws.shared().s3().deleteBucketLifecycle(request -> request.bucket(FIRST_VERSION.name));
     }
+    assertThat(Page.read("docs/upgrade.md").text()).contains("## Early lifecycle rules\n");
   }
 
   @Test
   void unreadableLifecycleRulesAreOnlyANote() {
-    try (StandInStack stack = healthyFirstVersion();
-        GuardedCommands limited =
-            StatusIT.commands(Policies.allBut("s3:GetLifecycleConfiguration"))) {
-      assertThat(output(limited.run("check --cluster " + stack.name), 0))
+    try (GuardedCommands limited =
+        StatusIT.commands(Policies.allBut("s3:GetLifecycleConfiguration"))) {
+      assertThat(output(limited.run("check --cluster " + FIRST_VERSION.name), 0))
           .containsPattern("note .*rules can't be read");
     }
   }

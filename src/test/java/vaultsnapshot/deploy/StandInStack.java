@@ -15,6 +15,7 @@ import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
+import software.amazon.awssdk.services.eventbridge.model.Target;
 import software.amazon.awssdk.services.sns.SnsClient;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -115,6 +116,45 @@ final class StandInStack implements AutoCloseable {
         .describeStackResource(request -> request.stackName(name).logicalResourceId(logicalId))
         .stackResourceDetail()
         .physicalResourceId();
+  }
+
+  /** Gives the rules and alarms the state that they had after the deployment. */
+  void repair() {
+    putRule("SnapshotFunctionBackup", "rate(1 hour)");
+    putRule("AuditFunctionAudit", "rate(1 day)");
+    for (String alarm : List.of("TooOldAlarm", "FailedEventsAlarm")) {
+      cloudWatch.deleteAlarms(request -> request.alarmNames(physicalId(alarm)));
+      putAlarm(alarm, List.of(topic));
+    }
+  }
+
+  /** Creates or replaces a rule that starts the function. */
+  void putRule(String logicalId, String schedule) {
+    String rule = physicalId(logicalId);
+    events.putRule(request -> request.name(rule).scheduleExpression(schedule).state("ENABLED"));
+    Target function =
+        Target.builder()
+            .id("function")
+            .arn("arn:aws:lambda:eu-central-1:111122223333:function:" + FUNCTION)
+            .build();
+    events.putTargets(request -> request.rule(rule).targets(function));
+  }
+
+  /** Creates or replaces an alarm. */
+  void putAlarm(String logicalId, List<String> actions) {
+    cloudWatch.putMetricAlarm(request ->
+        request
+            .alarmName(physicalId(logicalId))
+            .alarmDescription("Do this.")
+            .alarmActions(actions)
+            .namespace("None")
+            .metricName("None")
+            .statistic("Maximum")
+            .period(86_400)
+            .evaluationPeriods(1)
+            .comparisonOperator("GreaterThanThreshold")
+            .threshold(0.0)
+            .treatMissingData("ignore"));
   }
 
   void fire(String alarm) {

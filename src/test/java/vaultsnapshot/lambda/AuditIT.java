@@ -10,6 +10,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -23,76 +26,105 @@ import vaultsnapshot.template.ExampleStack;
 
 /** The packaged audit function checks snapshots that real runs stored. */
 final class AuditIT {
+  private static FunctionSetup deployment;
+  private static RunningFunction function;
+  private static RunningFunction auditor;
+
   @TempDir private Path folder;
 
-  @Test
-  void problemsAreReportedAndNothingIsChanged() {
-    Instant newest = Instant.now().minus(Duration.ofHours(2)).truncatedTo(ChronoUnit.SECONDS);
-    FunctionSetup deployment = FunctionSetup.create(PreparedCluster.shared().secret());
+  @BeforeAll
+  static void start() {
+    deployment = FunctionSetup.create(PreparedCluster.shared().secret());
+    function = deployment.start();
+    auditor = deployment.start(AuditHandler.class);
+  }
+
+  @AfterAll
+  static void stop() {
+    function.close();
+    auditor.close();
+  }
+
+  /** The functions keep the bucket's name. */
+  @BeforeEach
+  void replaceBucket() {
+    deployment.deleteBucket();
+    deployment.createBucket();
     setUp(deployment.bucket());
-    List<String> keys;
-    try (RunningFunction function = deployment.start()) {
-      String key = function.answer(Events.scheduledAt(newest)).get("key").getAsString();
-      Instant old = newest.minus(Duration.ofDays(30));
-      keys = List.of(deployment.copy(key, old), key);
-      assertThat(function.answer(Events.scheduledAt(old)).get("key").getAsString())
-          .as("writes the missing receipt")
-          .isEqualTo(keys.getFirst());
-    }
-    try (RunningFunction auditor = deployment.start(AuditHandler.class)) {
-      JsonObject age = auditor.answer("{\"detail\":{\"action\":\"age\"}}");
-      assertThat(age.get("newestKey").getAsString()).isEqualTo(keys.getLast());
-      assertThat(auditor.metrics().get("NewestAgeSeconds").getAsLong()).isBetween(0L, 300L);
+  }
 
-      JsonObject intact = auditor.answer("{}");
-      assertThat(intact.getAsJsonArray("problems")).isEmpty();
-      assertThat(intact.getAsJsonArray("readBack")).as("the newest one").hasSize(1);
-      assertThat(auditor.metrics().get("AuditProblems").getAsInt()).isZero();
+  @Test
+  void ageIsThatOfTheNewestData() {
+    List<String> keys = storeOldAndNewSnapshot();
 
-      flipABit(deployment, keys.getFirst());
-      tag(deployment, keys.getLast(), "retention", "hourly");
-      Map<String, String> before = state(deployment);
-      JsonObject report = auditor.answer("{}");
-      assertThat(report.getAsJsonArray("problems"))
-          .extracting(problem -> problem.getAsJsonObject().get("subject").getAsString())
-          .containsExactlyInAnyOrderElementsOf(keys);
-      assertThat(auditor.metrics().get("AuditProblems").getAsInt()).isEqualTo(2);
-      assertThat(state(deployment)).isEqualTo(before);
-    }
+    JsonObject age = auditor.answer("{\"detail\":{\"action\":\"age\"}}");
+
+    assertThat(age.get("newestKey").getAsString()).isEqualTo(keys.getLast());
+    assertThat(auditor.metrics().get("NewestAgeSeconds").getAsLong()).isBetween(0L, 300L);
+  }
+
+  @Test
+  void damageSinceTheLastAuditIsReportedAndNothingIsChanged() {
+    List<String> keys = storeOldAndNewSnapshot();
+    JsonObject intact = auditor.answer("{}");
+    assertThat(intact.getAsJsonArray("problems")).isEmpty();
+    assertThat(intact.getAsJsonArray("readBack")).as("the newest one").hasSize(1);
+    assertThat(auditor.metrics().get("AuditProblems").getAsInt()).isZero();
+    flipABit(keys.getFirst());
+    tag(keys.getLast(), "retention", "hourly");
+    Map<String, String> before = state();
+
+    JsonObject report = auditor.answer("{}");
+
+    assertThat(report.getAsJsonArray("problems"))
+        .extracting(problem -> problem.getAsJsonObject().get("subject").getAsString())
+        .containsExactlyInAnyOrderElementsOf(keys);
+    assertThat(auditor.metrics().get("AuditProblems").getAsInt()).isEqualTo(2);
+    assertThat(state()).isEqualTo(before);
   }
 
   /** Follows docs/retention.md. */
   @Test
   void deletedFolderIsReportedAndBroughtBack() throws Exception {
-    FunctionSetup deployment = FunctionSetup.create(PreparedCluster.shared().secret());
-    setUp(deployment.bucket());
-    try (RunningFunction function = deployment.start()) {
-      function.answer("{}");
-    }
+    function.answer("{}");
     List<String> keys = deployment.keys();
-    try (RunningFunction auditor = deployment.start(AuditHandler.class)) {
-      assertThat(auditor.answer("{}").getAsJsonArray("problems")).isEmpty();
-      for (String key : deployment.keys()) {
-        s3().deleteObject(request -> request.bucket(deployment.bucket()).key(key));
-      }
-      assertThat(auditor.answer("{}").getAsJsonArray("problems").toString())
-          .contains("Something deleted the whole folder");
-      assertThat(auditor.metrics().get("NewAuditProblems").getAsInt()).isPositive();
+    assertThat(auditor.answer("{}").getAsJsonArray("problems")).isEmpty();
+    for (String key : deployment.keys()) {
+      s3().deleteObject(request -> request.bucket(deployment.bucket()).key(key));
     }
-    follow(
-        "Bring back",
-        deployment.bucket(),
-        "production/20261122",
-        keys.getFirst().replaceFirst("-.*", ""));
+
+    assertThat(auditor.answer("{}").getAsJsonArray("problems").toString())
+        .contains("Something deleted the whole folder");
+    assertThat(auditor.metrics().get("NewAuditProblems").getAsInt()).isPositive();
+
+    follow("Bring back", "production/20261122", keys.getFirst().replaceFirst("-.*", ""));
     assertThat(deployment.keys()).containsAll(keys);
     assertThat(deployment.tags(keys.getFirst())).containsEntry("retention", "until-2028-12-31");
-    follow(
-        "Keep a snapshot",
-        deployment.bucket(),
-        "production/20261122T020000Z",
-        keys.getFirst().replaceFirst("\\.json$", ""));
+  }
+
+  @Test
+  void commandsOfThePageKeepASnapshotWithItsReceipt() throws Exception {
+    String snapshot = function.answer("{}").get("key").getAsString();
+    List<String> keys = deployment.keys();
+    keys.forEach(key -> tag(key, "retention", "manual"));
+
+    follow("Keep a snapshot", "production/20261122T020000Z", snapshot.replace(".snap", ""));
+
     assertThat(keys)
+        .hasSize(2)
         .allSatisfy(key -> assertThat(deployment.tags(key)).containsEntry("retention", "kept"));
+  }
+
+  /** Returns their keys. The new one's event was two hours late. */
+  private static List<String> storeOldAndNewSnapshot() {
+    Instant newest = Instant.now().minus(Duration.ofHours(2)).truncatedTo(ChronoUnit.SECONDS);
+    Instant old = newest.minus(Duration.ofDays(30));
+    String key = function.answer(Events.scheduledAt(newest)).get("key").getAsString();
+    String copy = deployment.copy(key, old);
+    assertThat(function.answer(Events.scheduledAt(old)).get("key").getAsString())
+        .as("writes the missing receipt")
+        .isEqualTo(copy);
+    return List.of(copy, key);
   }
 
   /** Protects the bucket like the template. */
@@ -111,7 +143,7 @@ final class AuditIT {
   }
 
   /** Every key with its version and its tags. */
-  private static Map<String, String> state(FunctionSetup deployment) {
+  private static Map<String, String> state() {
     Map<String, String> state = new TreeMap<>();
     s3().listObjectVersions(request -> request.bucket(deployment.bucket())).versions().stream()
         .filter(ObjectVersion::isLatest)
@@ -121,7 +153,7 @@ final class AuditIT {
     return state;
   }
 
-  private static void flipABit(FunctionSetup deployment, String key) {
+  private static void flipABit(String key) {
     byte[] bytes = deployment.bytes(key);
     bytes[bytes.length / 2] ^= 1;
     Map<String, String> metadata = deployment.head(key).metadata();
@@ -129,10 +161,10 @@ final class AuditIT {
     s3().putObject(
             request -> request.bucket(deployment.bucket()).key(key).metadata(metadata),
             RequestBody.fromBytes(bytes));
-    tags.forEach((name, value) -> tag(deployment, key, name, value));
+    tags.forEach((name, value) -> tag(key, name, value));
   }
 
-  private static void tag(FunctionSetup deployment, String key, String name, String value) {
+  private static void tag(String key, String name, String value) {
     s3().putObjectTagging(request ->
         request
             .bucket(deployment.bucket())
@@ -145,12 +177,12 @@ final class AuditIT {
   }
 
   /** Types a section's commands with another key than the example's. */
-  private void follow(String heading, String bucket, String exampleKey, String key)
-      throws Exception {
+  private void follow(String heading, String exampleKey, String key) throws Exception {
     String commands = Page.read("docs/retention.md").section(heading).commands();
     LocalAws aws = FunctionSetup.aws();
     Shell.BASH.type(
-        Shell.awsCli(aws) + commands.replace("my-snapshots", bucket).replace(exampleKey, key),
+        Shell.awsCli(aws)
+            + commands.replace("my-snapshots", deployment.bucket()).replace(exampleKey, key),
         folder,
         aws.environment());
   }

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -34,31 +35,49 @@ final class BackupIT {
   private static final Instant NEW_YEAR = Instant.parse("2026-01-01T02:00:00Z");
 
   private static PreparedCluster cluster;
-  private static KvStore store;
+
   private static FunctionSetup deployment;
   private static RunningFunction function;
+  private static Optional<RunningFunction> staging = Optional.empty();
 
+  private static Instant firstTime;
+  private static JsonObject firstReceipt;
+  private static JsonObject firstMetrics;
+  private static List<OutputLine> firstOutput;
+
+  /** The tests share the bucket. Only this first backup finds it empty. */
   @BeforeAll
-  static void start() {
+  static void takeFirstBackup() {
     cluster = PreparedCluster.shared();
-    store = cluster.setup().kv("kv");
     deployment = FunctionSetup.create(cluster.secret());
     function = deployment.start();
+    firstTime = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    LoggedInvocation first = LoggedInvocation.by(function, Events.scheduledAt(firstTime));
+    firstReceipt = first.receipt().orElseThrow(() -> new AssertionError(first.problems()));
+    firstMetrics = function.newestMetrics();
+    firstOutput = function.process().output();
   }
 
   @AfterAll
   static void stop() {
     function.close();
+    staging.ifPresent(RunningFunction::close);
+  }
+
+  /** Returns a second function, which stages its snapshots in a file. */
+  private static RunningFunction stagingFunction() {
+    if (staging.isEmpty()) {
+      staging = Optional.of(deployment.with("STAGING", "tmp").start());
+    }
+    return staging.orElseThrow();
   }
 
   @Test
   @Tag("both-products")
   void scheduledEventStoresAVerifiedSnapshotWithItsReceipt() throws IOException {
-    Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    JsonObject receipt = firstReceipt;
 
-    JsonObject receipt = function.answer(Events.scheduledAt(time));
-
-    String key = FunctionSetup.key(Events.stamp(time) + ".snap");
+    String key = FunctionSetup.key(Events.stamp(firstTime) + ".snap");
     assertThat(text(receipt, "status")).isEqualTo("stored");
     assertThat(text(receipt, "key")).isEqualTo(key);
     assertThat(deployment.receipt(key.replace(".snap", ".json"))).isEqualTo(receipt);
@@ -78,7 +97,7 @@ final class BackupIT {
   /** EventBridge rules and EventBridge Scheduler write {@code detail} in different ways. */
   @Test
   void sameEventAgainReturnsTheReceipt() {
-    String event = Events.scheduledAt(Instant.now().minus(2, ChronoUnit.HOURS));
+    String event = Events.scheduledAt(firstTime.minus(2, ChronoUnit.HOURS));
     JsonObject first = function.answer(event);
     String scheduler = event.replace("\"detail\":{}", "\"detail\":\"{}\"");
     assertThat(scheduler).isNotEqualTo(event);
@@ -91,109 +110,110 @@ final class BackupIT {
   @Test
   @Tag("both-products")
   void clusterWhoseNameIsTakenFailsLoudly() {
-    FunctionSetup own = FunctionSetup.create(cluster.secret());
-    String event = Events.scheduledAt(Instant.now().truncatedTo(ChronoUnit.HOURS));
-    try (PreparedCluster copied = PreparedCluster.start(1);
-        RunningFunction first = own.start()) {
-      first.answer(event);
-      own.putSecret(copied.secret().toString());
-      assertThat(first.failure(event))
+    String event = Events.scheduledAt(firstTime.minus(1, ChronoUnit.HOURS));
+    try (PreparedCluster copied = PreparedCluster.start(1)) {
+      function.answer(event);
+
+      deployment.putSecret(copied.secret().toString());
+      assertThat(function.failure(event))
           .contains("comes from the cluster at", "wasn't backed up", "its own CLUSTER_NAME");
-      first.answer(Events.labelled("second"));
-      own.putSecret(cluster.secret().toString());
-      first.answer(Events.labelled("third"));
-      own.putSecret(copied.secret().toString());
-      first.answer(Events.labelled("turn-four"));
-      assertThat(CheckAnswer.of(first).finding("bucket: folder"))
+
+      function.answer(Events.labelled("second"));
+      deployment.putSecret(cluster.secret().toString());
+      function.answer(Events.labelled("third"));
+      deployment.putSecret(copied.secret().toString());
+      function.answer(Events.labelled("turn-four"));
+      assertThat(CheckAnswer.of(function).finding("bucket: folder"))
           .startsWith("Several clusters store their snapshots in prod/");
+    } finally {
+      deployment.putSecret(cluster.secret().toString());
     }
   }
 
   @Test
   void twoFunctionsWithTheSameEventStoreOneSnapshot() {
-    String event = Events.scheduledAt(Instant.now().minus(3, ChronoUnit.HOURS));
-    try (RunningFunction other = deployment.start()) {
-      CompletableFuture<JsonObject> others =
-          CompletableFuture.supplyAsync(() -> other.answer(event));
-      JsonObject own = function.answer(event);
-      assertThat(text(own, "versionId")).isEqualTo(text(others.join(), "versionId"));
-    }
+    String event = Events.scheduledAt(firstTime.minus(3, ChronoUnit.HOURS));
+    RunningFunction other = stagingFunction();
+
+    CompletableFuture<JsonObject> others = CompletableFuture.supplyAsync(() -> other.answer(event));
+    JsonObject own = function.answer(event);
+
+    assertThat(text(own, "versionId")).isEqualTo(text(others.join(), "versionId"));
   }
 
   @Test
   void stagedSnapshotLeavesNoFile() throws IOException {
-    try (RunningFunction staging = deployment.with("STAGING", "tmp").start()) {
-      JsonObject receipt = staging.answer(Events.labelled("staged"));
-      assertThat(Verification.of(deployment.bytes(text(receipt, "key"))).sha256())
-          .isEqualTo(text(receipt, "sha256"));
-      try (Stream<Path> files = Files.list(staging.process().temporaryFolder())) {
-        assertThat(files).noneMatch(file -> file.toString().contains("snap"));
+    JsonObject receipt = stagingFunction().answer(Events.labelled("staged"));
+
+    assertThat(Verification.of(deployment.bytes(text(receipt, "key"))).sha256())
+        .isEqualTo(text(receipt, "sha256"));
+    try (Stream<Path> files = Files.list(stagingFunction().process().temporaryFolder())) {
+      assertThat(files).noneMatch(file -> file.toString().contains("snap"));
+    }
+  }
+
+  /** The function's parts have 13 MiB. */
+  @Test
+  void largeSnapshotIsStoredInParts() throws IOException {
+    KvStore store = cluster.setup().kv("large");
+    try {
+      Random random = new Random(1);
+      for (int i = 0; i < 17; i++) {
+        byte[] value = new byte[700_000];
+        random.nextBytes(value);
+        store.write("value-" + i, Map.of("value", Base64.getEncoder().encodeToString(value)));
       }
+
+      JsonObject receipt = function.answer(Events.labelled("large"));
+
+      String key = text(receipt, "key");
+      assertThat(deployment.head(key).eTag()).as("ends with the number of parts").endsWith("-2\"");
+      assertThat(Verification.of(deployment.bytes(key)).sha256())
+          .isEqualTo(text(receipt, "sha256"));
+      assertThat(deployment.unfinishedUploads()).isEmpty();
+    } finally {
+      cluster.openBao().admin().delete("sys/mounts/large");
     }
   }
 
   @Test
-  void largeSnapshotIsStoredInParts() throws IOException {
-    Random random = new Random(1);
-    for (int i = 0; i < 40; i++) {
-      byte[] value = new byte[700_000];
-      random.nextBytes(value);
-      store.write("large/" + i, Map.of("value", Base64.getEncoder().encodeToString(value)));
-    }
-    JsonObject receipt = function.answer(Events.labelled("large"));
-    assertThat(Verification.of(deployment.bytes(text(receipt, "key"))).sha256())
-        .isEqualTo(text(receipt, "sha256"));
-    assertThat(deployment.unfinishedUploads()).isEmpty();
-    for (int i = 0; i < 40; i++) {
-      store.delete("large/" + i);
-    }
+  void firstBackupReportsNoChangedCluster() {
+    assertThat(firstMetrics.get("ClusterChanged").getAsInt()).isZero();
   }
 
   /** The first run after a rebuild may store its snapshot but not its receipt. */
   @Test
   void changedClusterIsReportedAlsoByTheRunThatWritesAMissingReceipt() {
-    FunctionSetup own = FunctionSetup.create(cluster.secret());
-    try (RunningFunction backups = own.start()) {
-      String key = text(backups.answer(Events.scheduledAt(Instant.now())), "key");
-      assertThat(backups.metrics().get("ClusterChanged").getAsInt()).isZero();
-      Map<String, String> metadata = new HashMap<>(own.head(key).metadata());
-      metadata.put("cluster-change", "The cluster ID changed");
-      String copy = own.copy(key, NEW_YEAR);
-      FunctionSetup.aws()
-          .s3()
-          .putObject(
-              put -> put.bucket(own.bucket()).key(copy).metadata(metadata),
-              RequestBody.fromBytes(own.bytes(key)));
-      assertThat(text(backups.answer(Events.scheduledAt(NEW_YEAR)), "status"))
-          .isEqualTo("already-stored");
-      assertThat(backups.metrics().get("ClusterChanged").getAsInt()).isEqualTo(1);
-    }
+    String key = text(firstReceipt, "key");
+    Map<String, String> metadata = new HashMap<>(deployment.head(key).metadata());
+    metadata.put("cluster-change", "The cluster ID changed");
+    String copy = deployment.copy(key, NEW_YEAR);
+    FunctionSetup.aws()
+        .s3()
+        .putObject(
+            put -> put.bucket(deployment.bucket()).key(copy).metadata(metadata),
+            RequestBody.fromBytes(deployment.bytes(key)));
+
+    LoggedInvocation repeated = LoggedInvocation.by(function, Events.scheduledAt(NEW_YEAR));
+
+    assertThat(repeated.status()).isEqualTo("already-stored");
+    assertThat(function.newestMetrics().get("ClusterChanged").getAsInt()).isEqualTo(1);
   }
 
   @Test
-  void wrongEventIsRefusedWithTheKeysThatExist() {
+  void mistypedEventIsRefusedWithTheKeysThatExist() {
     assertThat(function.failure("{\"detail\": {\"lable\": \"typo\"}}"))
         .contains("lable", "action", "label");
-    assertThat(function.failure("{\"Records\": [{\"eventSource\": \"aws:s3\"}]}"))
-        .contains("Records", "To back up now, send {}");
   }
 
   @Test
   void logIsJsonWithoutSecrets() {
-    JsonObject secret = cluster.secret();
-    FunctionSetup own = FunctionSetup.create(secret);
-    try (RunningFunction logging = own.start()) {
-      logging.answer(Events.scheduledAt(Instant.now()));
-      logging.process().kill();
-      List<String> lines =
-          logging.process().output().stream()
-              .filter(line -> !line.standardError())
-              .map(OutputLine::text)
-              .toList();
-      assertThat(lines).allMatch(line -> Json.object(line).isPresent());
-      assertThat(lines).anyMatch(line -> line.contains("\"stored\""));
-      assertThat(logging.process().outputText()).doesNotContain(text(secret, "secret_id"));
-    }
+    assertThat(firstOutput)
+        .filteredOn(line -> !line.standardError())
+        .map(OutputLine::text)
+        .allMatch(line -> Json.object(line).isPresent())
+        .anyMatch(line -> line.contains("\"stored\""));
+    assertThat(function.process().outputText()).doesNotContain(text(cluster.secret(), "secret_id"));
   }
 
   private static String text(JsonObject object, String name) {

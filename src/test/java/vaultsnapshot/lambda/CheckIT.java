@@ -63,10 +63,14 @@ final class CheckIT {
   @Test
   void missingBucketIsReportedAndTheClusterIsStillChecked() {
     deployment.putSecret(cluster.secret().toString());
-    try (RunningFunction wrong = deployment.with("SNAPSHOT_BUCKET", "no-such-bucket").start()) {
-      CheckAnswer checks = CheckAnswer.of(wrong);
-      assertThat(checks.failedFindings().toString()).contains("no-such-bucket");
+    deployment.deleteBucket();
+    try {
+      CheckAnswer checks = CheckAnswer.of(function);
+
+      assertThat(checks.failedFindings().toString()).contains(deployment.bucket());
       assertThat(checks.passedNames()).contains("login");
+    } finally {
+      deployment.createBucket();
     }
   }
 

@@ -52,6 +52,7 @@ final class FaultsIT {
   /** Too short for more than two attempts, whose pauses grow. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(20);
 
+  private static final Instant START = Instant.now();
   private static final AtomicInteger EVENTS = new AtomicInteger();
 
   private static PreparedCluster cluster;
@@ -62,7 +63,7 @@ final class FaultsIT {
   private static FunctionSetup deployment;
   private static FunctionProcess function;
 
-  private final Instant time = Instant.now().minusSeconds(60L * EVENTS.incrementAndGet());
+  private final Instant time = START.minusSeconds(60L * EVENTS.incrementAndGet());
   private final String event = Events.scheduledAt(time);
 
   @BeforeAll

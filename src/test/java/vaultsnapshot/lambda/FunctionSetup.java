@@ -16,6 +16,7 @@ import software.amazon.awssdk.services.s3.model.ChecksumMode;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.Tag;
@@ -62,9 +63,25 @@ final class FunctionSetup {
                 "CLUSTER_NAME", CLUSTER,
                 "RETENTION_DAYS", "2,14,60,400"));
     deployment.putSecret(secret.toString());
+    deployment.createBucket();
+    return deployment;
+  }
+
+  void createBucket() {
     aws().createBucket(bucket);
     expire(bucket, Map.of("hourly", 2, "daily", 14, "weekly", 60, "monthly", 400, "manual", 90));
-    return deployment;
+  }
+
+  /** Deletes the bucket with all versions of its objects. */
+  void deleteBucket() {
+    ListObjectVersionsResponse all = s3().listObjectVersions(request -> request.bucket(bucket));
+    all.versions().forEach(version -> delete(version.key(), version.versionId()));
+    all.deleteMarkers().forEach(marker -> delete(marker.key(), marker.versionId()));
+    s3().deleteBucket(request -> request.bucket(bucket));
+  }
+
+  private void delete(String key, String versionId) {
+    s3().deleteObject(request -> request.bucket(bucket).key(key).versionId(versionId));
   }
 
   /** Adds the template's lifecycle rules. */

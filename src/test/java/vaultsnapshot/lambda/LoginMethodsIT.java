@@ -139,21 +139,30 @@ final class LoginMethodsIT {
   @Test
   @Tag("openbao-only")
   void ldap() {
+    assertStored("ldap", ldapLogin("love lace"));
+
+    assertThat(fakeVault.revocations()).isEqualTo(1);
+    assertThat(fakeVault.requests("/v1/auth/corp/login/ada")).hasSize(1);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void wrongLdapPasswordIsNotRepeated() {
+    deployment.putSecret(ldapLogin("wrong").toString());
+
+    assertThat(function.failure(Events.labelled("ldap-wrong")))
+        .contains("failed to bind as user", "username and password");
+    assertThat(fakeVault.requests("/v1/auth/corp/login/ada")).hasSize(1);
+  }
+
+  /** Creates the user, and returns a secret with this password. */
+  private JsonObject ldapLogin(String password) {
     fakeVault.login(
         "corp/login/ada",
         request -> FakeVault.body(request).equals("{\"password\":\"love lace\"}"),
         "ldap operation failed: failed to bind as user");
-    JsonObject secret =
-        fakeVaultsSecret(
-            Map.of("method", "ldap", "username", "ada", "password", "love lace", "mount", "corp"));
-    assertStored("ldap", secret);
-    assertThat(fakeVault.revocations()).isEqualTo(1);
-
-    secret.addProperty("password", "wrong");
-    deployment.putSecret(secret.toString());
-    assertThat(function.failure(Events.labelled("ldap-wrong")))
-        .contains("failed to bind as user", "username and password");
-    assertThat(fakeVault.requests("/v1/auth/corp/login/ada")).hasSize(2);
+    return fakeVaultsSecret(
+        Map.of("method", "ldap", "username", "ada", "password", password, "mount", "corp"));
   }
 
   @Test

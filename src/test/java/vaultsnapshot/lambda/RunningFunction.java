@@ -51,6 +51,11 @@ final class RunningFunction implements AutoCloseable {
   JsonObject metrics() {
     Waiting.until(
         "metrics of " + calls + " invocations", OUTPUT_LIMIT, () -> documents().size() == calls);
+    return newestMetrics();
+  }
+
+  /** Returns the last metrics in the output. {@link LoggedInvocation} waits for that output. */
+  JsonObject newestMetrics() {
     return documents().getLast();
   }
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandRunner;
@@ -89,7 +90,7 @@ final class SetupIT {
   }
 
   @Test
-  void createsAWorkingLoginOnce() throws IOException {
+  void createsAWorkingLogin() throws IOException {
     String before = Files.readString(file);
     List<String> tokens = admin.list("auth/token/accessors");
     assertThat(setUp(YES)).as(cli.err()).isZero();
@@ -116,15 +117,28 @@ final class SetupIT {
                 + "\"",
             "\"AlarmEmail=ops@example.com\"",
             "\nregion = \"eu-central-1\"");
+  }
 
+  @Test
+  void secondRunChangesNothing() throws IOException {
+    assertThat(setUp(YES)).as(cli.err()).isZero();
     String state = state();
+
     assertThat(setUp(List.of())).as(cli.err()).isZero();
+
     assertThat(cli.out()).contains("Everything is set up. Nothing was changed.");
     assertThat(state()).isEqualTo(state);
+  }
 
-    // A new clone finds the same login.
+  @Test
+  @Tag("openbao-only")
+  void newCloneFindsTheSameLogin() throws IOException {
+    String sample = Files.readString(file);
+    assertThat(setUp(YES)).as(cli.err()).isZero();
+    String state = state();
     String filled = Files.readString(file);
-    Files.writeString(file, before);
+    Files.writeString(file, sample);
+
     assertThat(setUp(YES)).as(cli.err()).isZero();
     assertThat(file).hasContent(filled);
     assertThat(state()).isEqualTo(state);
@@ -132,15 +146,22 @@ final class SetupIT {
 
   @Test
   @Tag("openbao-only")
-  void laterOptionsAndClustersKeepTheRest() throws IOException {
+  void laterOptionsKeepTheRest() throws IOException {
     assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
     assertThat(setUp(YES, "--subnets", "subnet-1,subnet-2", "--security-groups", "sg-1")).isZero();
-    String first = Files.readString(file);
-    assertThat(first)
+    assertThat(Files.readString(file))
         .contains(
             "\"SubnetIds=subnet-1,subnet-2\"",
             "\"SecurityGroupIds=sg-1\"",
             "\"VaultAddr=" + variables.get("VAULT_ADDR") + "\"");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void secondClusterKeepsTheFirst() throws IOException {
+    assertThat(setUp(List.of("n", "y"))).as(cli.err()).isZero();
+    String first = Files.readString(file);
+
     assertThat(
             cli.run(
                 YES,
@@ -165,17 +186,37 @@ final class SetupIT {
 
   @Test
   @Tag("openbao-only")
-  void dryRunAndNoChangeNothing() throws IOException {
+  void dryRunChangesNothing() throws IOException {
     String state = state();
     assertThat(setUp(List.of(), "--dry-run")).as(cli.err()).isZero();
     assertThat(cli.out())
         .contains("create  the policy snapshot", "create  the AWS secret", CommandContext.DRY_RUN);
-    assertThat(setUp(List.of("y", "n"))).isEqualTo(ExitCode.FAILED);
-    assertThat(setUp(List.of())).isEqualTo(ExitCode.FAILED);
-    assertThat(setUp(List.of(), "--yes"))
-        .as("the nodes' question is still asked")
-        .isEqualTo(ExitCode.FAILED);
     assertThat(state()).isEqualTo(state);
+  }
+
+  static List<List<String>> answersWithoutConsent() {
+    return List.of(List.of("y", "n"), List.of());
+  }
+
+  @ParameterizedTest
+  @MethodSource("answersWithoutConsent")
+  @Tag("openbao-only")
+  void nothingChangesWithoutConsent(List<String> answers) throws IOException {
+    String state = state();
+
+    assertThat(setUp(answers)).isEqualTo(ExitCode.FAILED);
+
+    assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void yesStillAsksAboutTheNodes() throws IOException {
+    String state = state();
+
+    assertThat(setUp(List.of(), "--yes")).isEqualTo(ExitCode.FAILED);
+    assertThat(state()).isEqualTo(state);
+
     assertThat(setUp(List.of("n"), "--yes")).as(cli.err()).isZero();
     assertThat(state()).isNotEqualTo(state);
   }
@@ -274,28 +315,41 @@ final class SetupIT {
     "policy, has other rules",
     "role, 'token_no_default_policy, token_ttl, secret_id_num_uses'",
     "method, another kind of login method",
-    "secret, has no valid login",
-    "secret ID, in docs/login.md. This keeps the secret",
-    "IAM login, another method than AppRole",
-    "deleted, marked for deletion"
+    "secret ID, in docs/login.md. This keeps the secret"
   })
-  void otherContentIsNeverReplaced(String what, String message) throws IOException {
+  void otherContentOfVaultIsNeverReplaced(String what, String message) throws IOException {
     switch (what) {
       case "policy" -> addOtherPolicy();
       case "role" -> createRole(Json.of("token_policies", "snapshot", "secret_id_num_uses", 1));
       case "method" -> admin.post("sys/auth/approle", Json.of("type", "userpass"));
-      case "secret" -> secrets.createSecret(request -> request.name(stack).secretString("canary"));
-      case "IAM login" ->
-          secrets.createSecret(request -> request.name(stack).secretString("{\"role\": \"a\"}"));
-      case "secret ID" -> {
+      default -> {
         assertThat(setUp(YES)).isZero();
         admin.post(ROLE + "/secret-id/destroy", storedSecret(stack));
       }
-      default -> {
-        secrets.createSecret(request -> request.name(stack).secretString("canary"));
-        secrets.deleteSecret(request -> request.secretId(stack));
-      }
     }
+
+    assertRefused(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"canary, has no valid login", "'{\"role\": \"a\"}', another method than AppRole"})
+  @Tag("openbao-only")
+  void otherSecretIsNeverReplaced(String content, String message) throws IOException {
+    secrets.createSecret(request -> request.name(stack).secretString(content));
+
+    assertRefused(message);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void deletedSecretIsNeverReplaced() throws IOException {
+    secrets.createSecret(request -> request.name(stack).secretString("canary"));
+    secrets.deleteSecret(request -> request.secretId(stack));
+
+    assertRefused("marked for deletion");
+  }
+
+  private void assertRefused(String message) throws IOException {
     String state = state();
     assertThat(setUp(YES)).as(cli.err()).isEqualTo(ExitCode.USAGE);
     assertThat(cli.err()).contains(message, "Nothing was changed").doesNotContain("canary");

@@ -8,15 +8,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.BackupRequest;
+import vaultsnapshot.lambda.PreparedCluster;
 import vaultsnapshot.lambda.check.SetupReport;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
@@ -26,21 +25,10 @@ import vaultsnapshot.support.servers.LocalCluster;
 final class GivenTokenIT {
   private static final BackupRequest EVENT = BackupFixture.scheduled("2026-11-22T02:00:00Z");
 
-  private static LocalCluster cluster;
+  private final LocalCluster cluster = PreparedCluster.shared().openBao();
 
   @TempDir private Path temporary;
   @AutoClose private BackupFixture backup;
-
-  @BeforeAll
-  static void start() {
-    cluster = LocalCluster.start(1);
-    new BaoSetup(cluster.admin()).snapshotPolicy();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   @BeforeEach
   void create() {
@@ -116,13 +104,10 @@ final class GivenTokenIT {
 
   @Test
   void wrappedSecretIdIsExplained() {
-    BaoSetup setup = new BaoSetup(cluster.admin());
-    setup.enableAuth("approle", "approle");
-    BaoSetup.AppRole role =
-        setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    String roleId = PreparedCluster.shared().secret().get("role_id").getAsString();
     String wrapped =
         cluster.admin().wrapped("auth/approle/role/backup/secret-id", new JsonObject());
-    use(Map.of("role_id", role.roleId(), "secret_id", wrapped));
+    use(Map.of("role_id", roleId, "secret_id", wrapped));
     assertThat(backup.failure(EVENT))
         .hasMessageContaining("Run 'vault unwrap' with it")
         .hasMessageNotContaining(wrapped);
@@ -147,11 +132,11 @@ final class GivenTokenIT {
     login.forEach(backup.secret()::addProperty);
   }
 
-  private static JsonObject lookUp(String token) {
+  private JsonObject lookUp(String token) {
     return api(token).get("auth/token/lookup-self").data();
   }
 
-  private static BaoApi api(String token) {
+  private BaoApi api(String token) {
     return cluster.leader().api().withToken(token);
   }
 

@@ -9,18 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.vault.Polling;
@@ -40,20 +39,36 @@ import vaultsnapshot.support.servers.Relay;
  * Backups and restores through load balancers that also use standbys. The nodes' own addresses
  * can't be reached.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LoadBalancerIT {
   @TempDir private static Path folder;
   @AutoClose private static final RefusingPort UNREACHABLE = new RefusingPort();
   private static LocalCluster cluster;
   private static BaoSetup.AppRole role;
 
+  private static final List<Outcome> BY_CONNECTION = new ArrayList<>();
+  private static final List<Outcome> BY_REQUEST = new ArrayList<>();
+
+  private record Outcome(SetupReport check, Receipt backup) {}
+
+  /** For some seconds after a restore, standbys redirect requests instead of forwarding them. */
   @BeforeAll
-  static void start() {
+  static void backUpBeforeAnyRestore() throws Exception {
     cluster = LocalCluster.startAdvertising(UNREACHABLE.address(), 3);
     BaoSetup setup = new BaoSetup(cluster.admin());
     setup.snapshotPolicy();
     setup.enableAuth("approle", "approle");
     role = setup.appRole("approle", "backup", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    for (int i = 0; i < 3; i++) {
+      try (Relay ofConnections = Relay.balancing(cluster.addresses());
+          FaultProxy ofRequests =
+              new FaultProxy(
+                  cluster.addresses(),
+                  cluster.ca().sslContext(),
+                  cluster.ca().sslContext(cluster.ca().serverCertificate()))) {
+        BY_CONNECTION.add(checkAndBackUp(ofConnections.address()));
+        BY_REQUEST.add(checkAndBackUp(ofRequests.address()));
+      }
+    }
   }
 
   @AfterAll
@@ -61,27 +76,17 @@ final class LoadBalancerIT {
     cluster.close();
   }
 
-  @RepeatedTest(3)
-  void connectionsAreBalanced() throws Exception {
-    try (Relay balancer = Relay.balancing(cluster.addresses())) {
-      assertWorks(balancer.address());
-    }
-  }
-
-  @RepeatedTest(3)
-  void requestsAreBalanced() throws Exception {
-    try (FaultProxy balancer =
-        new FaultProxy(
-            cluster.addresses(),
-            cluster.ca().sslContext(),
-            cluster.ca().sslContext(cluster.ca().serverCertificate()))) {
-      assertWorks(balancer.address());
-    }
-  }
-
-  /** For some seconds after a restore, standbys redirect requests instead of forwarding them. */
   @Test
-  @Order(Integer.MAX_VALUE)
+  void connectionsAreBalanced() {
+    assertThat(BY_CONNECTION).allSatisfy(LoadBalancerIT::assertWorked);
+  }
+
+  @Test
+  void requestsAreBalanced() {
+    assertThat(BY_REQUEST).allSatisfy(LoadBalancerIT::assertWorked);
+  }
+
+  @Test
   void restoreWorksAfterTheIdleTime() throws Exception {
     Path file = cluster.admin().snapshot(folder.resolve("cluster.snap"));
     byte[] snapshot = Files.readAllBytes(file);
@@ -105,19 +110,22 @@ final class LoadBalancerIT {
     }
   }
 
-  private static void assertWorks(URI balancer) throws Exception {
+  private static void assertWorked(Outcome outcome) {
+    assertThat(outcome.check().passed()).as(outcome.check().toJson()).isTrue();
+    assertThat(outcome.backup().status()).isEqualTo(ReceiptStatus.STORED);
+  }
+
+  private static Outcome checkAndBackUp(URI balancer) throws Exception {
     try (BackupFixture backup = new BackupFixture(1, folder)) {
       JsonObject secret = backup.secret();
       secret.addProperty("role_id", role.roleId());
       secret.addProperty("secret_id", role.secretId());
       secret.addProperty("ca_cert", cluster.ca().pem());
       backup.with("VAULT_ADDR", balancer.toString());
-      SetupReport check = backup.check(BackupFixture.scheduled("2026-11-22T02:00:00Z"));
-      assertThat(check.passed()).as(check.toJson()).isTrue();
-      assertThat(
-              backup.run(
-                  BackupFixture.scheduled(Instant.now().toString(), UUID.randomUUID().toString())))
-          .isNotNull();
+      return new Outcome(
+          backup.check(BackupFixture.scheduled("2026-11-22T02:00:00Z")),
+          backup.run(
+              BackupFixture.scheduled(Instant.now().toString(), UUID.randomUUID().toString())));
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
@@ -35,7 +36,7 @@ final class BackupHistory {
       Map.of("hourly", 2, "daily", 14, "weekly", 60, "monthly", 400, "manual", 90);
 
   /** The rules of the template for each value of RetentionDays. */
-  private static final Map<String, Map<String, Integer>> RULES = new HashMap<>();
+  private static final Map<String, Map<String, Integer>> RULES = new ConcurrentHashMap<>();
 
   final MemoryBucket bucket = new MemoryBucket();
   final TreeMap<String, Stored> all = new TreeMap<>();

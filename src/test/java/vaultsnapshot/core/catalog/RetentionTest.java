@@ -14,12 +14,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plays months and years of backups. {@link BackupHistory} checks each deletion. */
+@Execution(ExecutionMode.CONCURRENT)
 final class RetentionTest {
   private static final String DEFAULT = "2,14,60,400";
   private static final Duration HOUR = Duration.ofHours(1);

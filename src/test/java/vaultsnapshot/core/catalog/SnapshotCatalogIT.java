@@ -15,8 +15,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,13 +22,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.ChecksumMode;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 import vaultsnapshot.core.config.StorageSettings;
@@ -54,7 +58,7 @@ final class SnapshotCatalogIT {
   private static final PartBuffers BUFFERS = new PartBuffers(5 * MIB);
 
   private static final byte[] SMALL = bytes(100_000);
-  private static final byte[] LARGE = bytes(13 * MIB + 1);
+  private static final byte[] LARGE = bytes(10 * MIB + 1);
   private static final SnapshotName NAME = name("2026-11-22T02:00:00Z");
   private static final Map<String, String> METADATA =
       Map.of("run-id", "run-1", "cluster-id", "1e3305cd");
@@ -62,17 +66,7 @@ final class SnapshotCatalogIT {
   private final StorageSettings settings =
       new StorageSettings("backups-" + UUID.randomUUID(), "prod", true);
 
-  @AutoClose
-  private final S3Client s3 =
-      S3Clients.builder(
-              settings,
-              Apache5HttpClient.builder()
-                  .tlsTrustManagersProvider(
-                      () -> new TrustManager[] {LocalAws.shared().ca().trustManager()}))
-          .endpointOverride(LocalAws.shared().endpoint())
-          .region(Region.of(LocalAws.REGION))
-          .credentialsProvider(LocalAws.credentials())
-          .build();
+  @AutoClose private final S3Client s3 = client().build();
 
   private final SnapshotCatalog catalog = new SnapshotCatalog(new Bucket(s3, settings, soon()));
 
@@ -151,9 +145,10 @@ final class SnapshotCatalogIT {
     assertThat(unfinishedUploads()).isZero();
   }
 
+  /** Each of the four buffers is used again. */
   @Test
   void snapshotCanBeLargerThanAllBuffers() throws Exception {
-    byte[] snapshot = bytes(45 * MIB);
+    byte[] snapshot = bytes(35 * MIB + 1);
     store(NAME, snapshot, METADATA);
     assertThat(readBack(NAME)).isEqualTo(snapshot);
   }
@@ -194,26 +189,29 @@ final class SnapshotCatalogIT {
   void listingContainsAllPages() throws Exception {
     Instant first = Instant.parse("2026-01-01T00:00:00Z");
     Set<Instant> withReceipt = new HashSet<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
-      for (int hour = 0; hour < 1_100; hour++) {
-        SnapshotName name = name(first.plus(Duration.ofHours(hour)).toString());
-        threads.execute(() -> putEmpty(name.key()));
-        if (hour % 10 == 0) {
-          withReceipt.add(name.scheduledAt());
-          threads.execute(() -> putEmpty(name.receiptKey()));
-        }
+    for (int hour = 0; hour < 25; hour++) {
+      SnapshotName name = name(first.plus(Duration.ofHours(hour)).toString());
+      putEmpty(name.key());
+      if (hour % 8 == 0) {
+        withReceipt.add(name.scheduledAt());
+        putEmpty(name.receiptKey());
       }
-      threads.execute(() -> putEmpty("prod/notes.txt"));
-      threads.execute(() -> putEmpty("production/20260101T000000Z.snap"));
     }
-    List<ListedSnapshot> listed = catalog.list();
+    putEmpty("prod/notes.txt");
+    putEmpty("production/20260101T000000Z.snap");
+
+    List<ListedSnapshot> listed;
+    try (S3Client paging = clientWithPagesOf(10)) {
+      listed = new SnapshotCatalog(new Bucket(paging, settings, soon())).list();
+    }
+
     assertThat(listed)
-        .hasSize(1_100)
+        .hasSize(25)
         .allMatch(one -> withReceipt.contains(one.name().scheduledAt()) == one.hasReceipt());
     assertThat(listed)
         .extracting(one -> one.name().scheduledAt())
         .isSortedAccordingTo(Comparator.reverseOrder());
-    assertThat(catalog.since(first.plus(Duration.ofHours(1_090)), catalog.list())).hasSize(10);
+    assertThat(catalog.since(first.plus(Duration.ofHours(15)), listed)).hasSize(10);
   }
 
   @Test
@@ -240,6 +238,34 @@ final class SnapshotCatalogIT {
         .singleElement()
         .asString()
         .contains("retention", "weekly");
+  }
+
+  private S3ClientBuilder client() {
+    return S3Clients.builder(
+            settings,
+            Apache5HttpClient.builder()
+                .tlsTrustManagersProvider(
+                    () -> new TrustManager[] {LocalAws.shared().ca().trustManager()}))
+        .endpointOverride(LocalAws.shared().endpoint())
+        .region(Region.of(LocalAws.REGION))
+        .credentialsProvider(LocalAws.credentials());
+  }
+
+  /** By default, a page has 1,000 keys, and LocalStack is slow to store so many objects. */
+  private S3Client clientWithPagesOf(int keys) {
+    ExecutionInterceptor shortPages =
+        new ExecutionInterceptor() {
+          @Override
+          public SdkRequest modifyRequest(
+              Context.ModifyRequest context, ExecutionAttributes unused) {
+            return ((ListObjectsV2Request) context.request()).toBuilder().maxKeys(keys).build();
+          }
+        };
+    S3ClientBuilder builder = client();
+    return builder
+        .overrideConfiguration(
+            builder.overrideConfiguration().toBuilder().addExecutionInterceptor(shortPages).build())
+        .build();
   }
 
   private BucketObject store(SnapshotName name, byte[] snapshot, Map<String, String> metadata)

@@ -56,11 +56,15 @@ final class SnapshotLookupTest {
   }
 
   /** Lambda delivered the event of 02:00 six hours late. */
-  @Test
-  void timesOfUsersAreThoseOfTheData() throws Exception {
+  private void storeWithALateEvent() {
     store("20261122T010000Z", "2026-11-22T01:00:04.7Z");
     store("20261122T020000Z", "2026-11-22T08:00:04.7Z");
     store("20261122T030000Z", "2026-11-22T03:00:04.7Z");
+  }
+
+  @Test
+  void newestAtATimeIsChosenByTheTimeOfTheData() throws Exception {
+    storeWithALateEvent();
     assertThat(newestAt("2026-11-22T08:00:04Z")).contains("prod/20261122T020000Z.snap");
     assertThat(newestAt("2026-11-22T08:00:03Z")).contains("prod/20261122T030000Z.snap");
     assertThat(newestAt("2026-11-22T02:30:00Z")).contains("prod/20261122T010000Z.snap");
@@ -69,9 +73,19 @@ final class SnapshotLookupTest {
         .as("the time in its name")
         .contains("prod/20261122T010000Z.snap");
     assertThat(newestAt("2026-11-22T00:59:59Z")).isEmpty();
+  }
+
+  @Test
+  void sinceUsesTheTimeOfTheData() throws Exception {
+    storeWithALateEvent();
     assertThat(catalog.since(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
+  }
+
+  @Test
+  void pageShowsTheTimeOfTheData() throws Exception {
+    storeWithALateEvent();
     assertThat(
             new SnapshotPageReader(catalog, "prod", _ -> {})
                 .page(Optional.empty(), Optional.empty(), 3)

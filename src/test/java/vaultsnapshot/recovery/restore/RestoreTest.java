@@ -99,7 +99,11 @@ final class RestoreTest {
 
   @Test
   void sealedNodeWithoutSuccessorIsUnclear() {
-    cluster.onRestore(() -> cluster.seal(0));
+    cluster.onRestore(() -> {
+      cluster.seal(0);
+      // Each search for a leader needs many requests.
+      cluster.after(Duration.ofSeconds(4), () -> cluster.skip(Duration.ofMinutes(1)));
+    });
     assertThatThrownBy(this::run).hasMessageContaining("audit device");
     assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
   }

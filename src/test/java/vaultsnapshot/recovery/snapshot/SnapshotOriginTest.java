@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,19 +29,21 @@ final class SnapshotOriginTest {
         .isEqualTo(origin.seal());
   }
 
-  @Test
-  void sameKeyIsFoundInAnotherRegionAndVersion() {
+  @ParameterizedTest
+  @CsvSource({
+    "awskms, arn:aws:kms:eu-west-1:111122223333:key/mrk-1234, true",
+    "awskms, arn:aws:kms:eu-central-1:111122223333:key/5678, false",
+    "awskms, arn:aws:kms:eu-central-1:999999999999:key/mrk-1234, false",
+    "awskms, arn:aws:kms:eu-central-1:111122223333:alias/mrk-1234, false",
+    "shamir, '', false"
+  })
+  void sameAwsKeyDiffersOnlyInItsRegion(String type, String keyId, boolean same) {
     Seal key = sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234");
-    assertThat(
-            key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234")))
-        .isTrue();
-    assertThat(
-            key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/5678")))
-        .isFalse();
-    assertThat(List.of("999999999999:key/mrk-1234", "111122223333:alias/mrk-1234"))
-        .noneMatch(
-            other -> key.hasKeyOf(sealWithKey("awskms", "arn:aws:kms:eu-central-1:" + other)));
-    assertThat(key.hasKeyOf(sealWithKey("shamir", ""))).isFalse();
+    assertThat(key.hasKeyOf(sealWithKey(type, keyId))).isEqualTo(same);
+  }
+
+  @Test
+  void anotherVersionOfAGoogleKeyIsTheSameKey() {
     assertThat(
             sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/1")
                 .hasKeyOf(sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/2")))

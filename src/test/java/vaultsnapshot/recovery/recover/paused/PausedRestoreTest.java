@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
@@ -38,6 +39,9 @@ import vaultsnapshot.support.fakes.SimulatedCluster;
 final class PausedRestoreTest {
   private static final String SLOW = "database/rotate-root/db";
 
+  /** The time of all changed snapshots. */
+  private static Instant takenAt;
+
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
   @TempDir private Path folder;
   private final List<Stage> stages = new ArrayList<>();
@@ -47,6 +51,13 @@ final class PausedRestoreTest {
   private volatile Duration pausedFor = Duration.ZERO;
   private byte[] archive = OpenableSnapshots.read("snapshot.snap");
   private Duration downloadTime = Duration.ZERO;
+
+  @BeforeAll
+  static void readTime() throws Exception {
+    try (OpenSnapshot changed = OpenableSnapshots.openBaoWith(Map.of())) {
+      takenAt = changed.takenAt();
+    }
+  }
 
   @Test
   void estimateGrowsWithTheTimeForThePlansSnapshot() throws Exception {
@@ -220,7 +231,7 @@ final class PausedRestoreTest {
     List<Instant> paused = new ArrayList<>();
     actions.put(Stage.PAUSING, () -> paused.add(cluster.time().clock().instant()));
     assertEnded(run(plan, false), Effect.APPLIED);
-    assertThat(paused.getFirst()).isAfter(takenAt().plusSeconds(22));
+    assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(22));
   }
 
   @Test
@@ -270,10 +281,14 @@ final class PausedRestoreTest {
 
   @Test
   void firstFailureIsKeptIfThePauseCantBeEnded() throws Exception {
-    cluster.onRestore(() -> cluster.seal(0));
+    cluster.onRestore(() -> {
+      cluster.seal(0);
+      // Each search for a leader needs many requests.
+      cluster.after(Duration.ofSeconds(4), () -> cluster.skip(Duration.ofMinutes(1)));
+    });
     actions.put(
         Stage.ENDING_PAUSE,
-        () -> cluster.after(Duration.ofSeconds(20), () -> cluster.skip(Duration.ofMinutes(5))));
+        () -> cluster.after(Duration.ofSeconds(8), () -> cluster.skip(Duration.ofMinutes(5))));
 
     PauseResult result = run(false);
 
@@ -304,27 +319,19 @@ final class PausedRestoreTest {
   private void makeBusy(Map<String, JsonObject> more) throws Exception {
     Map<String, JsonObject> records = new HashMap<>(more);
     records.put(
-        "sys/expire/id/db/creds/app/1",
-        Json.of("expire_time", takenAt().plusSeconds(30).toString()));
+        "sys/expire/id/db/creds/app/1", Json.of("expire_time", takenAt.plusSeconds(30).toString()));
     archive = OpenableSnapshots.archiveWith(records);
     cluster.serve(archive);
-    cluster.skip(Duration.between(cluster.time().clock().instant(), takenAt()));
+    cluster.skip(Duration.between(cluster.time().clock().instant(), takenAt));
     actions.put(Stage.SENDING, cluster::writeByItself);
   }
 
-  private static Map<String, JsonObject> ldapRoleDueIn(Duration time) throws Exception {
+  private static Map<String, JsonObject> ldapRoleDueIn(Duration time) {
     return Map.of(
         "core/mounts/1",
         Json.of("table", "mounts", "path", "ldap/", "type", "ldap", "uuid", "1"),
         "logical/1/static-role/app",
-        Json.of("static_account", Json.of("next_vault_rotation", takenAt().plus(time).toString())));
-  }
-
-  /** Returns the time of all changed snapshots. */
-  private static Instant takenAt() throws Exception {
-    try (OpenSnapshot changed = OpenableSnapshots.openBaoWith(Map.of())) {
-      return changed.takenAt();
-    }
+        Json.of("static_account", Json.of("next_vault_rotation", takenAt.plus(time).toString())));
   }
 
   private void runFor(Duration time) {

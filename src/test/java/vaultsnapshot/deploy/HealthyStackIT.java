@@ -1,0 +1,166 @@
+package vaultsnapshot.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.deploy.StatusIT.output;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.iam.Policies;
+
+/** What status and check say about a healthy stack, and after one change of its rules or alarms. */
+final class HealthyStackIT {
+  private static final String SCHEDULE = "SnapshotFunctionBackup";
+
+  @AutoClose private static final StandInStack STACK = StatusIT.healthy(Map.of());
+
+  @AutoClose private final GuardedCommands cli = StatusIT.commands(Policies.allBut());
+  private boolean changed;
+
+  @AfterEach
+  void repair() {
+    if (changed) {
+      STACK.repair();
+    }
+  }
+
+  /** Returns the stack for a test that changes its rules or alarms. */
+  private StandInStack toChange() {
+    changed = true;
+    return STACK;
+  }
+
+  private String check(int exitCode) {
+    return output(cli.run("check --cluster " + STACK.name), exitCode);
+  }
+
+  @Test
+  void statusIsOneLine() {
+    assertThat(output(cli.run("status"), 0).lines())
+        .hasSize(2)
+        .last()
+        .asString()
+        .matches(
+            STACK.name
+                + " +[23]\\d min ago +every hour +passed, 9 h ago +- +never +none +not reported yet");
+  }
+
+  @Test
+  void statusAsJsonHasNoProblems() {
+    JsonObject json = Json.object(output(cli.run("status --json"), 0)).orElseThrow();
+
+    assertThat(Json.objects(json, "clusters").getFirst().toString())
+        .contains(
+            "\"healthy\":true", "\"lastAudit\":{\"state\":\"passed\",\"time\":", "\"problems\":[]");
+  }
+
+  @Test
+  void checkAsJsonHasPassed() {
+    String json = output(cli.run("check --json --cluster " + STACK.name), 0);
+
+    assertThat(Json.object(json).orElseThrow().toString())
+        .startsWith("{\"passed\":true,\"checks\":[{\"check\":")
+        .contains("\"healthy\":true");
+  }
+
+  @Test
+  void checkSaysThatAllIsWell() {
+    assertThat(check(0)).contains("All is well.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "s3:ListBucket",
+        "events:DescribeRule",
+        "cloudwatch:DescribeAlarms",
+        "cloudwatch:GetMetricData",
+        "cloudformation:DescribeStackResources"
+      })
+  void whatCantBeReadIsUnknown(String action) {
+    try (GuardedCommands limited =
+        StatusIT.commands(Policies.allBut(action, "sns:GetTopicAttributes"))) {
+      assertThat(output(limited.run("status"), 1)).contains("  unknown", action);
+      assertThat(output(limited.run("check --cluster " + STACK.name), 0))
+          .containsPattern("note: .*" + action)
+          .doesNotContain("All is well");
+    }
+  }
+
+  @Test
+  void checkFailsIfNothingHasRunForHours() {
+    cli.later = Duration.ofHours(18);
+
+    assertThat(check(1))
+        .contains(
+            "failed: The last backup is older than MaxAgeHours (3)",
+            "note: No audit has finished for 26 hours");
+  }
+
+  @Test
+  void firingAlarmFailsTheCheck() {
+    toChange().fire("FailedEventsAlarm");
+
+    assertThat(check(1)).contains("failed: FailedEventsAlarm is on. Do this.");
+  }
+
+  @Test
+  void silencedAlarmsAreOnlyNotes() {
+    CloudWatchClient alarms = toChange().cloudWatch;
+    alarms.disableAlarmActions(request -> request.alarmNames(STACK.physicalId("TooOldAlarm")));
+    alarms.deleteAlarms(request -> request.alarmNames(STACK.physicalId("FailedEventsAlarm")));
+
+    assertThat(check(0))
+        .contains("note: TooOldAlarm sends no mail", "note: FailedEventsAlarm was deleted");
+  }
+
+  @Test
+  void alarmWithoutAnActionIsUnhealthy() {
+    toChange().putAlarm("TooOldAlarm", List.of());
+
+    assertThat(output(cli.run("status"), 1)).contains("TooOldAlarm has no action");
+  }
+
+  @Test
+  void auditThatIsSwitchedOffIsUnhealthy() {
+    toChange().events.disableRule(request -> request.name(STACK.physicalId("AuditFunctionAudit")));
+
+    assertThat(output(cli.run("status"), 1)).contains("The audit's schedule is switched off");
+  }
+
+  @Test
+  void changedScheduleFailsTheCheck() {
+    toChange().putRule(SCHEDULE, "rate(7 days)");
+
+    assertThat(check(1)).contains("failed: The schedule was changed to rate(7 days)");
+  }
+
+  @Test
+  void scheduleWithoutATargetFailsTheCheck() {
+    removeTarget();
+
+    assertThat(check(1)).contains("failed: The schedule starts nothing");
+  }
+
+  @Test
+  void deletedScheduleFailsTheCheck() {
+    removeTarget();
+    STACK.events.deleteRule(request -> request.name(STACK.physicalId(SCHEDULE)));
+
+    assertThat(check(1)).contains("failed: The schedule was deleted");
+  }
+
+  private void removeTarget() {
+    toChange()
+        .events
+        .removeTargets(request -> request.rule(STACK.physicalId(SCHEDULE)).ids("function"));
+  }
+}

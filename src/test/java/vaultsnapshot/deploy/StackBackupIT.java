@@ -1,0 +1,90 @@
+package vaultsnapshot.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.deploy.StatusIT.output;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import mockwebserver3.MockResponse;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.catalog.TestReceipts;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.LoopbackServer;
+import vaultsnapshot.support.iam.Policies;
+
+/** The command backup, with answers that LocalStack's Lambda can't give. */
+final class StackBackupIT {
+  @AutoClose private static final StandInStack STACK = new StandInStack(Map.of());
+
+  @AutoClose private final GuardedCommands cli = new GuardedCommands(Policies.allBut());
+
+  static List<MockResponse> unclearAnswers() {
+    return List.of(
+        LoopbackServer.lostAnswer(),
+        lambdaError(500, "ServiceException"),
+        LoopbackServer.text(502, "Bad Gateway"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("unclearAnswers")
+  void backupIsNeverStartedTwice(MockResponse answer) {
+    cli.answerInvocations(answer);
+
+    Result result = cli.run("backup --cluster " + STACK.name);
+
+    assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(result.err()).contains("may still be running");
+    assertThat(cli.invocations()).isOne();
+  }
+
+  @Test
+  void backupShowsTheFunctionsError() {
+    MockResponse error = FakeVault.json(200, "{\"errorMessage\": \"Vault is sealed.\"}");
+    cli.answerInvocations(
+        error.newBuilder().setHeader("X-Amz-Function-Error", "Unhandled").build());
+
+    Result result = cli.run("backup");
+
+    assertThat(output(result, ExitCode.FAILED)).isEmpty();
+    assertThat(result.err()).contains("The backup failed. Vault is sealed.");
+  }
+
+  @Test
+  void backupSaysThatTheFunctionNeverStarted() {
+    cli.answerInvocations(1, lambdaError(502, "ResourceNotReadyException"));
+    cli.answerInvocations(1, lambdaError(409, "ResourceConflictException"));
+    cli.answerInvocations(lambdaError(502, "InvalidSubnetIDException"));
+
+    Result result = cli.run("backup --cluster " + STACK.name);
+
+    assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(result.err())
+        .containsOnlyOnce("Lambda is waking up the function")
+        .contains("InvalidSubnetIDException", "The function didn't start")
+        .doesNotContain("may still be running");
+    assertThat(cli.invocations()).isEqualTo(3);
+  }
+
+  @Test
+  void backupNeedsExactlyThePagesPermissions() throws IOException {
+    Policies policies = StatusIT.policyOfPage("docs/backup.md", "Permissions", STACK);
+    try (GuardedCommands user = new GuardedCommands(policies)) {
+      user.answerInvocations(FakeVault.json(200, TestReceipts.full().toJson()));
+
+      output(user.run("backup --cluster " + STACK.name), 0);
+
+      assertThat(user.guard.refused()).isEmpty();
+      assertThat(user.guard.used()).isEqualTo(policies.allowedActions());
+    }
+  }
+
+  private static MockResponse lambdaError(int status, String code) {
+    return FakeVault.json(status, "{}").newBuilder().setHeader("X-Amzn-ErrorType", code).build();
+  }
+}
