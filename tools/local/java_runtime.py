@@ -16,6 +16,9 @@ SNAPSHOTS = pathlib.Path(__file__).resolve().parent.parent.parent / "src/test/re
 # A start-up cache contains the absolute path of its jar. This path doesn't depend on the folder of the build.
 JAR = "/proc/self/cwd/vault-snapshot.jar"
 
+# The JDK's tools end before its optimising compiler pays off.
+QUICK = ("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")
+
 BUCKET_LISTING = b"""<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
 <Contents><Key>c/20260101T000000Z.json</Key><Size>1</Size><LastModified>2026-01-01T00:00:00Z</LastModified></Contents>
 <Contents><Key>c/20260101T000000Z.snap</Key><Size>1</Size><LastModified>2026-01-01T00:00:00Z</LastModified></Contents>
@@ -24,13 +27,13 @@ BUCKET_LISTING = b"""<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-0
 
 def create(runtime, jdk, modules, emulator):
     """Creates a runtime for the JDK's processor. The emulator runs programs for this processor."""
-    call([*emulator, jdk / "bin" / "jlink", "--add-modules", modules, "--strip-java-debug-attributes",
+    call([*emulator, jdk / "bin" / "jlink", *QUICK, "--add-modules", modules, "--strip-java-debug-attributes",
           "--no-header-files", "--no-man-pages", "--output", runtime])
 
 
 def find_modules(jdk, jar):
     """Returns the names of the Java modules that the jar needs."""
-    return call([jdk / "bin" / "jdeps", "--multi-release", "25", "--ignore-missing-deps", "--print-module-deps", jar])
+    return call([jdk / "bin" / "jdeps", *QUICK, "--multi-release", "25", "--ignore-missing-deps", "--print-module-deps", jar])
 
 
 def add_cache(folder, classes, emulator):

@@ -44,9 +44,11 @@ def install(*tools):
 
 
 def build(profiles, environment, phase="package"):
-    """Builds the project without running tests or checking the format."""
-    console.run("Building", ["mvn", "-B", f"-P{profiles}", "-DskipTests", "-Dspotless.check.skip=true", phase],
-                TARGET / "build.log", without_credentials(environment), ROOT)
+    """Builds the project without tests, linters or a check of the format."""
+    log = TARGET / "build.log"
+    command = ["mvn", "-B", f"-P{profiles}", "-DskipTests", "-Dspotless.check.skip=true", phase]
+    if console.run_unchecked("Building", command, log, without_credentials(environment), ROOT) != 0:
+        raise console.ScriptError(f"Building failed. The errors in {log}:\n{console.maven_errors(log)}")
 
 
 def is_outdated(built, *more_sources):

@@ -67,8 +67,12 @@ def _result(case):
 
 def _argument(case):
     """Returns the test as ./test expects it, without the parameters that JUnit adds to the method's name."""
+    name = case.get("classname").split(".")[-1]
+    if "$" in name:
+        # A nested class needs the servers of the class around it.
+        return frozenset([name.split("$")[0]])
     method = re.match(r"\w*", case.get("name")).group()
-    return frozenset([f"{case.get('classname').split('.')[-1]}#{method}".rstrip("#")])
+    return frozenset([f"{name}#{method}".rstrip("#")])
 
 
 def _message(failure):

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -439,30 +439,29 @@ final class DeployIT {
       }
     }
 
-  /** Returns the key of the damaged snapshot. */
-  private static String breakProduction() {
-    stack.aws("events disable-rule --name " + stack.physicalId("SnapshotFunctionBackup"));
-    // A scheduled backup may still be running, and the audit must read this one as the newest.
-    String key =
-        new SnapshotName("production", Instant.now().plusSeconds(60), Optional.empty()).key();
-    store(stack.physicalId("Bucket"), key);
-    stack.invoke("AuditFunction", "{}");
-    // LocalStack evaluates this alarm, and would end a state that the test has only set.
-    stack.aws(
-        "cloudwatch put-metric-data --namespace AWS/SQS --metric-name ApproximateNumberOfMessagesVisible --value 1 --dimensions QueueName="
-            + stack.physicalId("FailedEvents").replaceFirst(".*/", ""));
-    stack.aws(
-        "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
-            + stack.physicalId("FailedEventsAlarm"));
-    return key;
-  }
+    /** Returns the key of the damaged snapshot. */
+    private static String breakProduction() {
+      stack.aws("events disable-rule --name " + stack.physicalId("SnapshotFunctionBackup"));
+      // A scheduled backup may still be running, and the audit must read this one as the newest.
+      String key =
+          new SnapshotName("production", Instant.now().plusSeconds(60), Optional.empty()).key();
+      store(stack.physicalId("Bucket"), key);
+      stack.invoke("AuditFunction", "{}");
+      // LocalStack evaluates this alarm, and would end a state that the test has only set.
+      stack.aws(
+          "cloudwatch put-metric-data --namespace AWS/SQS --metric-name ApproximateNumberOfMessagesVisible --value 1 --dimensions QueueName="
+              + stack.physicalId("FailedEvents").replaceFirst(".*/", ""));
+      stack.aws(
+          "cloudwatch set-alarm-state --state-value ALARM --state-reason test --alarm-name "
+              + stack.physicalId("FailedEventsAlarm"));
+      return key;
+    }
 
-  private static void store(String bucket, String key) {
-    stack
-        .aws()
-        .s3()
-        .putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("damaged"));
+    private static void store(String bucket, String key) {
+      stack
+          .aws()
+          .s3()
+          .putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString("damaged"));
+    }
   }
-
-}
 }

@@ -21,7 +21,10 @@ import vaultsnapshot.support.iam.Policies;
  */
 final class StatusHistoryIT {
   private static final Duration HOUR = Duration.ofHours(1);
+
+  @SuppressWarnings("TimeInStaticInitializer") // All tests read the same history.
   private static final Instant NOW = Instant.now();
+
   private static final Instant FIRST = NOW.truncatedTo(ChronoUnit.DAYS).minus(Duration.ofDays(30));
   private static final Instant LAST_BACKUP = FIRST.plus(Duration.ofDays(10).plusHours(12));
   private static final Instant RESUMED = LAST_BACKUP.plus(Duration.ofHours(30));
