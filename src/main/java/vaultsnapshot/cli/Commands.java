@@ -106,7 +106,7 @@ public record Commands(CommandContext context) implements Callable<Integer> {
   /** Runs the command that the arguments name and returns its exit code. */
   public int run(String... arguments) {
     SecretsInArguments secrets = new SecretsInArguments(List.of(arguments));
-    int exitCode = new Commands(context.hiding(secrets)).commandLine().execute(arguments);
+    int exitCode = new Commands(context.hiding(secrets)).commandLine(arguments).execute(arguments);
     if (exitCode != ExitCode.SUCCESS && !secrets.isEmpty()) {
       context.warn(
           "Warning: An argument looks like a token or a key. If it is one, remove it from your shell's history. Commands ask for keys when they need them, and take the token from 'vault login' or VAULT_TOKEN.");
@@ -121,38 +121,11 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     return ExitCode.USAGE;
   }
 
-  CommandLine commandLine() {
-    // An early version had this command. "verify" does the same.
-    CommandLine inspect = new CommandLine(new VerifyCommand(context));
-    inspect.getCommandSpec().usageMessage().hidden(true);
-    // An early version had this name too.
-    CommandLine completion = new CommandLine(new CompletionCommand(context));
-    completion.getCommandSpec().name("generate-completion").usageMessage().hidden(true);
-    // A command that changes no cluster also belongs in READ_ONLY.
-    CommandLine root =
-        new CommandLine(this)
-            .addSubcommand(new ListCommand(context))
-            .addSubcommand(new VerifyCommand(context))
-            .addSubcommand(new SnapshotCommand(context))
-            .addSubcommand(new RestoreCommand(context))
-            .addSubcommand(new OpenCommand(context))
-            .addSubcommand(new RaftCommand(context))
-            .addSubcommand(new KvCommand(context))
-            .addSubcommand(new RecoverCommand(context))
-            .addSubcommand(new UndoCommand(context))
-            .addSubcommand(new DiffCommand(context))
-            .addSubcommand(new EndPauseCommand(context))
-            .addSubcommand(new UsageCommand(context))
-            .addSubcommand(new SetupCommand(context))
-            .addSubcommand(new CheckCommand(context))
-            .addSubcommand(new BackupCommand(context))
-            .addSubcommand(new StatusCommand(context))
-            .addSubcommand(new SpareKeyCommand(context))
-            .addSubcommand(new HelpCommand())
-            .addSubcommand(new VersionCommand(context))
-            .addSubcommand(new CompletionCommand(context))
-            .addSubcommand("inspect", inspect)
-            .addSubcommand(completion);
+  /** Returns a parser for these arguments. Without any, it has all commands. */
+  CommandLine commandLine(String... typed) {
+    CommandLine root = new CommandLine(this);
+    // Picocli reads each command by reflection. For all of them, that delays the start noticeably.
+    findStandalone(typed).ifPresentOrElse(root::addSubcommand, () -> addAllCommands(root));
     AwsOptions aws = new AwsOptions();
     addAwsOptions(root, aws);
     // As with the AWS CLI, they can also stand before the command.
@@ -166,6 +139,53 @@ public record Commands(CommandContext context) implements Callable<Integer> {
         .setExecutionStrategy(arguments -> execute(arguments, aws.or(leading)))
         .setParameterExceptionHandler(this::reportUsageError)
         .setExecutionExceptionHandler((failure, _, _) -> reportFailure(failure));
+  }
+
+  /**
+   * Returns the commands that need to know no other command. One that changes no cluster also
+   * belongs in READ_ONLY.
+   */
+  private List<Object> standaloneCommands() {
+    return List.of(
+        new ListCommand(context),
+        new VerifyCommand(context),
+        new SnapshotCommand(context),
+        new RestoreCommand(context),
+        new OpenCommand(context),
+        new RaftCommand(context),
+        new KvCommand(context),
+        new RecoverCommand(context),
+        new UndoCommand(context),
+        new DiffCommand(context),
+        new EndPauseCommand(context),
+        new UsageCommand(context),
+        new SetupCommand(context),
+        new CheckCommand(context),
+        new BackupCommand(context),
+        new StatusCommand(context),
+        new SpareKeyCommand(context));
+  }
+
+  private Optional<Object> findStandalone(String... typed) {
+    String name = typed.length == 0 ? "" : typed[0];
+    return standaloneCommands().stream()
+        .filter(command -> command.getClass().getAnnotation(Command.class).name().equals(name))
+        .findFirst();
+  }
+
+  private void addAllCommands(CommandLine root) {
+    // An early version had this command. "verify" does the same.
+    CommandLine inspect = new CommandLine(new VerifyCommand(context));
+    inspect.getCommandSpec().usageMessage().hidden(true);
+    // An early version had this name too.
+    CommandLine completion = new CommandLine(new CompletionCommand(context));
+    completion.getCommandSpec().name("generate-completion").usageMessage().hidden(true);
+    standaloneCommands().forEach(root::addSubcommand);
+    root.addSubcommand(new HelpCommand())
+        .addSubcommand(new VersionCommand(context))
+        .addSubcommand(new CompletionCommand(context))
+        .addSubcommand("inspect", inspect)
+        .addSubcommand(completion);
   }
 
   private void addAwsOptions(CommandLine command, AwsOptions aws) {

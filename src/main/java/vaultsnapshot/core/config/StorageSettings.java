@@ -1,6 +1,7 @@
 package vaultsnapshot.core.config;
 
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The bucket for the snapshots.
@@ -24,6 +25,8 @@ public record StorageSettings(
     Optional<String> kmsKeyArn,
     boolean onlyAdministratorsDelete,
     Optional<RetentionDays> retentionDays) {
+  private static final Pattern CLUSTER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
+
   private static final String BUCKET = "SNAPSHOT_BUCKET";
   private static final String CLUSTER = "CLUSTER_NAME";
 
@@ -34,7 +37,7 @@ public record StorageSettings(
 
   /** Returns whether {@code name} is a valid cluster name. */
   public static boolean isValidClusterName(String name) {
-    return name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
+    return CLUSTER_NAME.matcher(name).matches();
   }
 
   /** Returns whether {@code text} is a valid label for a manual snapshot. */
