@@ -20,12 +20,12 @@ def run(main_class, *arguments, tools=("openbao", "localstack"), java_options=()
     os.execv(java, [java, *options(), *java_options, main_class, *arguments])
 
 
-def build_programs(environment):
+def build_programs(environment, maven_options=()):
     """Builds only after a change, so that a program can start while tests use the packages."""
     built = TARGET / "programs-built"
     if is_outdated(built, *(ROOT / "src" / "test" / "java").rglob("*"), *(ROOT / "src" / "test" / "resources").rglob("*")):
         started = time.time()
-        build("integration,cli", environment)
+        build("integration,cli", environment, maven_options=maven_options)
         built.touch()
         # A file can have changed during the build.
         os.utime(built, (started, started))
@@ -43,10 +43,10 @@ def install(*tools):
                 without_credentials(os.environ), on_line=str.rstrip)
 
 
-def build(profiles, environment, phase="package"):
+def build(profiles, environment, phase="package", maven_options=()):
     """Builds the project without tests, linters or a check of the format."""
     log = TARGET / "build.log"
-    command = ["mvn", "-B", f"-P{profiles}", "-DskipTests", "-Dspotless.check.skip=true", phase]
+    command = ["mvn", "-B", f"-P{profiles}", "-DskipTests", "-Dspotless.check.skip=true", *maven_options, phase]
     if console.run_unchecked("Building", command, log, without_credentials(environment), ROOT) != 0:
         raise console.ScriptError(f"Building failed. The errors in {log}:\n{console.maven_errors(log)}")
 
