@@ -233,14 +233,25 @@ final class CommandLineIT {
     }
   }
 
-  /** An early version had a setting for a folder above the cluster's. */
   @Test
-  void snapshotInAnotherFolderIsFound() throws IOException {
-    String key = "old/20261122T020000Z.snap";
+  void snapshotInAnotherFolderIsFoundByItsAddress() throws IOException {
+    String key = storeInAnotherFolder();
     String location = "s3://" + bucket + "/company/vault/" + key;
-    s3().putObject(request -> request.bucket(bucket).key("company/vault/" + key), Path.of(VAULT));
     assertThat(new CommandLineProcess(folder, Map.of()).run("verify", location).out())
         .contains(key, "The receipt is missing");
+  }
+
+  /** Returns the key without the folders above the cluster's. */
+  private String storeInAnotherFolder() {
+    String key = "old/20261122T020000Z.snap";
+    s3().putObject(request -> request.bucket(bucket).key("company/vault/" + key), Path.of(VAULT));
+    return key;
+  }
+
+  /** An early version had a setting for a folder above the cluster's. */
+  @Test
+  void snapshotInAnotherFolderIsListedWithTheOldSetting() {
+    String key = storeInAnotherFolder();
     Map<String, String> environment = new HashMap<>(environment("old"));
     environment.put("SNAPSHOT_PREFIX", "company/vault");
     Result listed = new CommandRunner(environment).run("list");

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.iam.Policies;
 
@@ -113,13 +112,21 @@ final class HealthyStackIT {
   }
 
   @Test
-  void silencedAlarmsAreOnlyNotes() {
-    CloudWatchClient alarms = toChange().cloudWatch;
-    alarms.disableAlarmActions(request -> request.alarmNames(STACK.physicalId("TooOldAlarm")));
-    alarms.deleteAlarms(request -> request.alarmNames(STACK.physicalId("FailedEventsAlarm")));
+  void alarmWithoutActionsIsOnlyANote() {
+    toChange()
+        .cloudWatch
+        .disableAlarmActions(request -> request.alarmNames(STACK.physicalId("TooOldAlarm")));
 
-    assertThat(check(0))
-        .contains("note: TooOldAlarm sends no mail", "note: FailedEventsAlarm was deleted");
+    assertThat(check(0)).contains("note: TooOldAlarm sends no mail");
+  }
+
+  @Test
+  void deletedAlarmIsOnlyANote() {
+    toChange()
+        .cloudWatch
+        .deleteAlarms(request -> request.alarmNames(STACK.physicalId("FailedEventsAlarm")));
+
+    assertThat(check(0)).contains("note: FailedEventsAlarm was deleted");
   }
 
   @Test

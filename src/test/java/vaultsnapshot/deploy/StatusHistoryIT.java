@@ -69,7 +69,7 @@ final class StatusHistoryIT {
 
   @Test
   void daysAfterTheGapsAreGood() {
-    assertThat(output(cli.run("status --since 2d --json"), 0))
+    assertThat(output(cli.run("status --since 10d --json"), 0))
         .contains("\"gaps\": []", "\"backups\": \"good\"");
   }
 

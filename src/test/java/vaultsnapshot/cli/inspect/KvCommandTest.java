@@ -122,24 +122,31 @@ final class KvCommandTest {
 
   @Test
   void pathCanBeginWithANamespace() {
-    String file = OpenableSnapshots.file("namespaces.snap").toString();
-    List<String> key = Json.texts(OpenableSnapshots.json("namespaces-shares.json"), "keys");
-    assertThat(cli.run(key, "kv", "list", "plain/child", "--snapshot", file)).as(cli::err).isZero();
+    assertThat(runWithNamespaces(cli, "list", "plain/child")).as(cli::err).isZero();
     assertThat(cli.err()).contains("one of them: plain/child/grandchild/\n");
     String path = cli.out().strip().replaceFirst("(?s).* ", "");
     assertThat(path).isEqualTo("plain/child/one/a");
-    assertThat(cli.run(key, "kv", "get", path, "--snapshot", file)).as(cli::err).isZero();
+    assertThat(runWithNamespaces(cli, "get", path)).as(cli::err).isZero();
+  }
 
-    TestCommandLine root = new TestCommandLine(Map.of());
-    root.run(key, "kv", "get", "plain/child/one", "--snapshot", file);
-    assertThat(root.err()).contains("one is a folder");
-    root.run(key, "kv", "get", "plain/", "--snapshot", file);
-    assertThat(root.err()).contains("plain/ is a namespace");
+  @ParameterizedTest
+  @CsvSource({"plain/child/one, one is a folder", "plain/, plain/ is a namespace"})
+  void pathInANamespaceThatIsNoSecretIsExplained(String path, String error) {
+    runWithNamespaces(cli, "get", path);
+    assertThat(cli.err()).contains(error);
+  }
 
+  private static int runWithNamespaces(TestCommandLine cli, String command, String path) {
+    String file = OpenableSnapshots.file("namespaces.snap").toString();
+    List<String> key = Json.texts(OpenableSnapshots.json("namespaces-shares.json"), "keys");
+    return cli.run(key, "kv", command, path, "--snapshot", file);
+  }
+
+  @Test
+  void variableCanNameTheFirstNamespaceOfAPath() {
     TestCommandLine inside = new TestCommandLine(Map.of("VAULT_NAMESPACE", "plain"));
-    assertThat(inside.run(key, "kv", "get", path.substring("plain/".length()), "--snapshot", file))
-        .as(inside::err)
-        .isZero();
+    assertThat(runWithNamespaces(cli, "get", "plain/child/one/a")).as(cli::err).isZero();
+    assertThat(runWithNamespaces(inside, "get", "child/one/a")).as(inside::err).isZero();
     assertThat(inside.out()).isEqualTo(cli.out());
   }
 

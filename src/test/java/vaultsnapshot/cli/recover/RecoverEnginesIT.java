@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -84,6 +85,10 @@ final class RecoverEnginesIT {
     String first = encrypt("taken", "payments", "first");
     String file = snapshot("taken");
     deleteKey("taken/keys/payments");
+    // The command recognises a key by the second in which it was created.
+    long second = Instant.now().getEpochSecond();
+    Waiting.until(
+        "the next second", Duration.ofSeconds(30), () -> Instant.now().getEpochSecond() > second);
     api.post("taken/keys/payments");
     String newest = encrypt("taken", "payments", "newest");
 

@@ -183,14 +183,14 @@ final class RestoreIT {
   @Test
   void restoreOfAnotherClusterCanBeUndone() {
     Result done =
-        cli(production, "production").run("restore", stagingSnapshot.toString(), "--confirm", HOST);
+        cli(production, "production").run("restore", largeSnapshot.toString(), "--confirm", HOST);
     assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(done.out())
         .as("a script's restore is a move")
         .containsSubsequence("this is a move", "add --copy", "add --move");
     assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
-    checkEveryNode(staging.keys().rootToken(), "test/db", 200);
+    checkEveryNode(staging.keys().rootToken(), "test/large/25", 200);
 
     Result copy =
         cli(production, production.leader().address(), "staging", staging.keys().rootToken())

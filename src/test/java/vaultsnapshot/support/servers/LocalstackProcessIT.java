@@ -17,11 +17,8 @@ final class LocalstackProcessIT {
   @Test
   void dataIsNotInAFolderThatUsersShare() {
     String bucket = "folder-" + UUID.randomUUID();
-    try (LocalAws aws = LocalAws.start(Map.of())) {
-      aws.createBucket(bucket);
-
-      assertThat(Path.of("/tmp/localstack-s3-storage", bucket)).doesNotExist();
-    }
+    LocalAws.shared().createBucket(bucket);
+    assertThat(Path.of("/tmp/localstack-s3-storage", bucket)).doesNotExist();
   }
 
   @Test
