@@ -52,7 +52,9 @@ final class FaultsIT {
   /** Too short for more than two attempts, whose pauses grow. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(20);
 
+  @SuppressWarnings("TimeInStaticInitializer") // Each test's event is one minute earlier.
   private static final Instant START = Instant.now();
+
   private static final AtomicInteger EVENTS = new AtomicInteger();
 
   private static PreparedCluster cluster;
