@@ -320,6 +320,7 @@ final class RecoverEnginesIT {
   @Test
   @Tag("openbao-only")
   void typedFolderIsNotNamedAsLeftOut() {
+    api.post("identity/entity", json("{'name': 'typed'}"));
     api.post("identity/oidc/key/typed", json("{'algorithm': 'ES256'}"));
     api.post("identity/mfa/method/totp", json("{'issuer': 'typed'}"));
     String file = snapshot("typed");
