@@ -52,8 +52,8 @@ def add_libraries(root: pathlib.Path, binaries: Iterable[pathlib.Path]) -> None:
         add_file(root, library)
 
 
-def load(root: pathlib.Path, image: str, environment: Mapping[str, str], *instructions: str) -> None:
-    """Imports the folder into Docker. The instructions are those of a Dockerfile."""
+def import_into_docker(root: pathlib.Path, image: str, environment: Mapping[str, str], *instructions: str) -> None:
+    """Makes the folder an image. The instructions are those of a Dockerfile."""
     changes = [*(f"ENV {name}={value}" for name, value in environment.items()), *instructions,
                f"LABEL {docker.STAND_IN_LABEL}=true"]
     command = ["docker", "import", *[word for change in changes for word in ("--change", change)], "-", image]

@@ -121,14 +121,14 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     return ExitCode.USAGE;
   }
 
-  /** Returns a parser for these arguments. Without any, it has all commands. */
+  /** Returns a parser with only the command that the first argument names, or else with all. */
   CommandLine commandLine(String... typed) {
     CommandLine root = new CommandLine(this);
     // Picocli reads each command by reflection. For all of them, that delays the start noticeably.
     findStandalone(typed).ifPresentOrElse(root::addSubcommand, () -> addAllCommands(root));
     AwsOptions aws = new AwsOptions();
     addAwsOptions(root, aws);
-    // As with the AWS CLI, they can also stand before the command.
+    // As with the AWS CLI, these options can also stand before the command.
     AwsOptions leading = new AwsOptions();
     root.addMixin("aws", leading);
     Overview.addTo(root, context.layouts().out());
@@ -142,8 +142,8 @@ public record Commands(CommandContext context) implements Callable<Integer> {
   }
 
   /**
-   * Returns the commands that need to know no other command. One that changes no cluster also
-   * belongs in READ_ONLY.
+   * Returns the commands that work without the others in the parser, unlike help and completion. If
+   * a new one changes no cluster, add it to {@link #READ_ONLY} too.
    */
   private List<Object> standaloneCommands() {
     return List.of(

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.ClusterWithKms.succeed;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -123,10 +124,5 @@ final class StaticSealIT {
         "VAULT_CACERT",
             cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
         "VAULT_TOKEN", cluster.keys().rootToken());
-  }
-
-  private static Result succeed(Result result) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
-    return result;
   }
 }

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.ClusterWithKms.succeed;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
@@ -246,10 +247,5 @@ final class TransitSealIT {
         "VAULT_CACERT",
             cluster.ca().writePem(folder.resolve(UUID.randomUUID() + ".pem")).toString(),
         "VAULT_TOKEN", cluster.keys().rootToken());
-  }
-
-  private static Result succeed(Result result) {
-    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(ExitCode.SUCCESS);
-    return result;
   }
 }
