@@ -58,18 +58,20 @@ final class ArchitectureTest {
           "recovery.undo",
           "recovery.undo.write",
           "recovery.undo.plan",
-          "recovery.undo.merge",
           "recovery.recover",
           "recovery.recover.online",
           "recovery.recover.online.kv",
           "recovery.recover.online.pki",
           "recovery.recover.online.identity",
-          "recovery.recover.online.system",
           "recovery.recover.online.item",
           "recovery.recover.records",
-          "recovery.recover.paused",
           "recovery.recover.plan",
-          "recovery.recover.references",
+          "recovery.write",
+          "recovery.write.api",
+          "recovery.write.pause",
+          "recovery.write.compare",
+          "recovery.write.references",
+          "recovery.merge",
           "recovery.restore",
           "recovery.inspect.diff",
           "recovery.inspect.usage",
@@ -116,6 +118,15 @@ final class ArchitectureTest {
   void packagesUseOnlyLowerLayers() {
     assertThat(CLASSES.stream().map(ArchitectureTest::layer)).isSubsetOf(LAYERS);
     assertThat(dependencies((from, to) -> LAYERS.indexOf(to) < LAYERS.indexOf(from))).isEmpty();
+  }
+
+  /** A rule that one of them needs from the other belongs into {@code merge} or {@code write}. */
+  @Test
+  void undoUsesNothingOfRecover() {
+    assertThat(
+            dependencies((from, to) ->
+                from.startsWith("recovery.undo") && to.startsWith("recovery.recover")))
+        .isEmpty();
   }
 
   /** Rewording a message must not change what the program does. */

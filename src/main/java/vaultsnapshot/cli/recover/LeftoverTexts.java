@@ -9,9 +9,9 @@ import java.util.Set;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.Reason;
 
 /**
  * Says why a change of the accident stays, and what the user can do about it.

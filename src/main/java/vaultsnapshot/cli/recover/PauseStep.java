@@ -17,12 +17,12 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.recover.paused.ItemReadBack;
-import vaultsnapshot.recovery.recover.paused.PauseCheck;
-import vaultsnapshot.recovery.recover.paused.PausePlan;
-import vaultsnapshot.recovery.recover.paused.PauseResult;
-import vaultsnapshot.recovery.recover.paused.PausedRestore;
 import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.write.pause.ItemReadBack;
+import vaultsnapshot.recovery.write.pause.PauseCheck;
+import vaultsnapshot.recovery.write.pause.PausePlan;
+import vaultsnapshot.recovery.write.pause.PauseResult;
+import vaultsnapshot.recovery.write.pause.PausedRestore;
 
 /**
  * The part of {@code recover} and {@code undo} that pauses the clients: its options, its question

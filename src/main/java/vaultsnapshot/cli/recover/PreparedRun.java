@@ -9,9 +9,9 @@ import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.recover.Recovery;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.RecoveryResult;
-import vaultsnapshot.recovery.recover.paused.PausePlan;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /**
  * A plan of {@code recover} with all that it needs to be written.

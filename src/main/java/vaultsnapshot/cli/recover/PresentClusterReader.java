@@ -11,8 +11,8 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Takes a snapshot of the cluster when a plan first needs it, and keeps it until it is closed. */
 final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable {

@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.RecoveryResult;
 import vaultsnapshot.recovery.recover.online.MissingEngine;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
-import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.write.compare.Difference;
 
 /** The texts for the plan and the result of {@code recover}. They show no values. */
 final class RecoverTexts {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.paused.PauseSchedule;
+import vaultsnapshot.recovery.write.pause.PauseSchedule;
 
 /** The lines of a plan that say how long the pause lasts, and what clients will feel. */
 final class ScheduleTexts {

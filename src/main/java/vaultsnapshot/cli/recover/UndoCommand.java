@@ -27,10 +27,10 @@ import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
-import vaultsnapshot.recovery.undo.merge.Choice;
 
 /** Takes back the changes between two snapshots, and keeps later work. */
 @Command(

@@ -17,20 +17,20 @@ import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.recover.paused.PausePlan;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.undo.ChoiceCheck;
 import vaultsnapshot.recovery.undo.LostOriginal;
 import vaultsnapshot.recovery.undo.Verdict;
-import vaultsnapshot.recovery.undo.merge.Choice;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.Reason;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
 import vaultsnapshot.recovery.undo.plan.UndoPlanner;
 import vaultsnapshot.recovery.undo.write.ApiWrites;
+import vaultsnapshot.recovery.write.pause.PausePlan;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
  * Opens the snapshots of an undo, shows its plan, asks one question, writes, and gives the verdict.

@@ -20,10 +20,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.undo.Verdict;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.Reason;
 import vaultsnapshot.recovery.undo.plan.PlannedWrite;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
 

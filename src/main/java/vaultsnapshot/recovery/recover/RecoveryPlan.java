@@ -10,14 +10,14 @@ import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
-import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
  * What a recovery will do with one snapshot. Its paths are as the user types them.

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.write.compare.Difference;
 
 /**
  * What {@link Recovery} has written.

@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.online.item.LiveEngines;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
 
 /** Answers two questions about the CAs in a snapshot, whichever way they come back. */
 final class StoredIssuers {

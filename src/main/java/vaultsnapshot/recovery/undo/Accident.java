@@ -18,7 +18,13 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.MountedEngine;
+import vaultsnapshot.recovery.merge.Reason;
+import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -29,13 +35,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
-import vaultsnapshot.recovery.undo.merge.Choice;
-import vaultsnapshot.recovery.undo.merge.ClusterState;
-import vaultsnapshot.recovery.undo.merge.ItemRef;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.MountedEngine;
-import vaultsnapshot.recovery.undo.merge.Reason;
-import vaultsnapshot.recovery.undo.merge.ThreeStates;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
  * What has changed between two snapshots. It keeps what it needs of the second one, so only the

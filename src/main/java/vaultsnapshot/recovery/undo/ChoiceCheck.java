@@ -10,9 +10,9 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.merge.Choice;
 import vaultsnapshot.recovery.undo.plan.EngineItem;
 
 /**

@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
-import vaultsnapshot.recovery.undo.merge.Choice;
-import vaultsnapshot.recovery.undo.merge.ClusterState;
-import vaultsnapshot.recovery.undo.merge.ItemRef;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.Reason;
 
 /** Finds the CAs that an accident has deleted, and that the CA above them has revoked since. */
 final class RevokedCas {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -22,7 +23,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersions;
-import vaultsnapshot.recovery.undo.merge.SecretState;
 
 /** Reads the states of some secrets in a KV engine. */
 final class SecretReader {

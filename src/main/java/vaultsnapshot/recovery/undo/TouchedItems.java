@@ -9,7 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import vaultsnapshot.recovery.recover.records.CaRecords;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.MountedEngine;
+import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -23,9 +26,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.undo.merge.ClusterState;
-import vaultsnapshot.recovery.undo.merge.MountedEngine;
-import vaultsnapshot.recovery.undo.merge.SecretState;
 
 /** The items that an accident has touched. It reads the same ones from each snapshot. */
 final class TouchedItems {

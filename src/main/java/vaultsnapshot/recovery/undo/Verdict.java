@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
-import vaultsnapshot.recovery.undo.merge.Choice;
-import vaultsnapshot.recovery.undo.merge.Merge;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
  * How the cluster is after an undo.

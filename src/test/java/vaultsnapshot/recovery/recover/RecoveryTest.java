@@ -19,17 +19,17 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.FindingsBuilder;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
-import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */

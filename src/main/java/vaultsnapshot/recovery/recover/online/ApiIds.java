@@ -9,11 +9,11 @@ import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.online.item.LiveEngines;
-import vaultsnapshot.recovery.recover.references.ClusterIds;
-import vaultsnapshot.recovery.recover.references.IdOwner;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.references.ClusterIds;
+import vaultsnapshot.recovery.write.references.IdOwner;
 
 /** Asks the API for IDs, so that a run without a pause needs no snapshot of the cluster. */
 public final class ApiIds implements ClusterIds {

@@ -8,7 +8,6 @@ import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.online.kv.KvItems;
 import vaultsnapshot.recovery.recover.online.pki.PkiItems;
-import vaultsnapshot.recovery.recover.online.system.SystemItems;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 

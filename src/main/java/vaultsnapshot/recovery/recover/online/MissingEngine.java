@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.write.api.LiveEngine;
 
 /**
  * A secrets engine of a snapshot that the live cluster no longer has.

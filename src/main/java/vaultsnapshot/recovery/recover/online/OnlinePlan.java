@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.recover.online;
 
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
+import vaultsnapshot.recovery.write.api.LiveEngine;
 
 /**
  * The part of a plan that needs no pause. Paths are as the user types them.

@@ -19,21 +19,21 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
-import vaultsnapshot.recovery.recover.online.item.Item;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.online.item.LiveEngines;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
-import vaultsnapshot.recovery.recover.online.system.MountSettings;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.FindingsBuilder;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
-import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.api.MountSettings;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /**
  * Plans the items that come back through the API. For each engine, it finds the live engine that

@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.recover.plan;
 
+import vaultsnapshot.recovery.write.compare.Difference;
+
 /** What happens to an item. */
 public record Decision(Action action, Difference difference) {
   public enum Action {

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
 import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * What one step of the planner has found out, or several steps together. Paths are complete.

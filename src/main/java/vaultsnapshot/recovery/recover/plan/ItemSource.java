@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.recover.plan;
 
 import java.io.IOException;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /**
  * Items that are written through the API. They are read from the snapshot once for the plan and

@@ -12,16 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.recover.paused.MergedItem;
 import vaultsnapshot.recovery.recover.plan.Decision;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
-import vaultsnapshot.recovery.recover.references.Ids;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
@@ -30,6 +25,11 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.pause.MergedItem;
+import vaultsnapshot.recovery.write.references.Ids;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Plans the entities and groups of one namespace as records, so that they keep their IDs, the IDs

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * What one step has planned for the pause, or several steps together. Paths are complete. A later

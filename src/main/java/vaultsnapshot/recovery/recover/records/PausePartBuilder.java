@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.plan.Difference;
 import vaultsnapshot.recovery.recover.plan.FindingsBuilder;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /** Collects the {@link PausePart} of one step. */
 final class PausePartBuilder {

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
-import vaultsnapshot.recovery.recover.references.ReferenceIndex;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.references.ReferenceIndex;
 
 /**
  * The steps that plan what comes back in the pause: whole engines ({@link WholeEngines}), items as

@@ -14,22 +14,24 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.paused.MergedItem;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.Difference.State;
-import vaultsnapshot.recovery.recover.plan.PkiAddresses;
+import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
-import vaultsnapshot.recovery.recover.plan.TransitSettings;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.PkiAddresses;
+import vaultsnapshot.recovery.write.compare.RecordComparison;
+import vaultsnapshot.recovery.write.compare.TransitSettings;
+import vaultsnapshot.recovery.write.pause.MergedItem;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Compares the items at some paths as their stored records. It reads each snapshot once, however

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.EngineMerge;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.merge.Choice;
-import vaultsnapshot.recovery.undo.merge.EngineMerge;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Plans engines and login methods. A deleted one comes back in the pause, with its records as they

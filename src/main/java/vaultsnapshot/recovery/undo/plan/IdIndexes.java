@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.undo.plan;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import vaultsnapshot.recovery.recover.references.ReferenceIndex;
 import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.write.references.ReferenceIndex;
 
 /**
  * The IDs in the first and in the fresh snapshot. Most plans need neither, so they are read late.

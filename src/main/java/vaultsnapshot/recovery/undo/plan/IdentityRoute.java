@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.recover.paused.MergedItem;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.references.Ids;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
-import vaultsnapshot.recovery.undo.merge.ThreeStates;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.pause.MergedItem;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.Ids;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Plans entities and groups. They name each other, so all of a namespace take the same way: the API

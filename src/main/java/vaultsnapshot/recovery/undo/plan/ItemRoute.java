@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.recover.online.ApiForms;
-import vaultsnapshot.recovery.recover.paused.MergedItem;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.PkiAddresses;
-import vaultsnapshot.recovery.recover.plan.TransitSettings;
-import vaultsnapshot.recovery.recover.records.CaRecords;
-import vaultsnapshot.recovery.recover.records.RecordComparison;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.undo.merge.ThreeStates;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.api.ApiForms;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.PkiAddresses;
+import vaultsnapshot.recovery.write.compare.RecordComparison;
+import vaultsnapshot.recovery.write.compare.TransitSettings;
+import vaultsnapshot.recovery.write.pause.MergedItem;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * Plans roles, users, keys, CAs and policies. The API writes those that it can write exactly, and

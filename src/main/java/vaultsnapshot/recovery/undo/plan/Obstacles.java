@@ -13,15 +13,15 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
-import vaultsnapshot.recovery.recover.paused.RestoredMount;
-import vaultsnapshot.recovery.recover.records.OwnToken;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.pause.RestoredMount;
 
 /**
  * Finds what keeps a whole run from finishing. Then nothing is written, because half an undo can be

@@ -1,10 +1,10 @@
 package vaultsnapshot.recovery.undo.plan;
 
 import java.util.List;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * A wanted write with its way, and with what people should know before it is made.

@@ -3,10 +3,10 @@ package vaultsnapshot.recovery.undo.plan;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 
 /**
  * What {@code undo} will do.

@@ -10,20 +10,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
-import vaultsnapshot.recovery.recover.references.ReferenceCheck;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.Reason;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.undo.merge.Choice;
-import vaultsnapshot.recovery.undo.merge.ItemRef;
-import vaultsnapshot.recovery.undo.merge.Leftover;
-import vaultsnapshot.recovery.undo.merge.Merge;
-import vaultsnapshot.recovery.undo.merge.Reason;
-import vaultsnapshot.recovery.undo.merge.ThreeStates;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
+import vaultsnapshot.recovery.write.references.ReferenceCheck;
 
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
 public final class UndoPlanner {

@@ -10,22 +10,24 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.recover.online.ApiForms;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.online.item.LiveEngines;
-import vaultsnapshot.recovery.recover.online.item.Products;
-import vaultsnapshot.recovery.recover.online.system.SystemItems;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.LiveComparison;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.undo.merge.Wanted;
 import vaultsnapshot.recovery.undo.plan.PlannedWrite;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
+import vaultsnapshot.recovery.write.api.ApiForms;
+import vaultsnapshot.recovery.write.api.ChangedSincePlan;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SystemForms;
+import vaultsnapshot.recovery.write.api.WriteLog;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Makes the writes of a confirmed plan that need no pause. It runs after the pause. */
 public final class ApiWrites {
@@ -136,14 +138,14 @@ public final class ApiWrites {
         .isPresent()) {
       path = livePath;
     }
-    LiveComparison wanted = SystemItems.compareQuota(system, name, old, path);
+    LiveComparison wanted = SystemForms.compareQuota(system, name, old, path);
     writeIf(
         wanted,
         () ->
             quota.expected().isEmpty()
                 ? isMissing(wanted)
                 : isSame(
-                    SystemItems.compareQuota(
+                    SystemForms.compareQuota(
                         system, name, quota.expected().get().fields(), livePath)));
   }
 

@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.recover.online.Remount;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.paused.PauseContent;
-import vaultsnapshot.recovery.recover.paused.PresentCluster;
+import vaultsnapshot.recovery.merge.EngineMerge;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.merge.EngineMerge;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.api.ChangedSincePlan;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.Remount;
+import vaultsnapshot.recovery.write.api.WriteLog;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Gives engines their old paths, also if one has the path of another. */
 record EngineMoves(DataApi api, WriteLog log) {

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.api.ChangedSincePlan;
+import vaultsnapshot.recovery.write.api.LiveEngine;
 
 /** Gives an entity or group other settings and members, and removes aliases from it. */
 final class IdentityWrite {

@@ -10,15 +10,17 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.online.kv.LiveSecret;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
-import vaultsnapshot.recovery.undo.merge.SecretState;
-import vaultsnapshot.recovery.undo.merge.Wanted;
+import vaultsnapshot.recovery.write.api.ChangedSincePlan;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveSecret;
+import vaultsnapshot.recovery.write.api.WriteLog;
 
 /**
  * Writes the secrets of one KV engine. It reads their old values from the snapshot as it goes.

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.write.api.LiveEngine;
 
 final class MissingEngineTest {
   @Test

@@ -11,13 +11,13 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.Difference.State;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
 
 /** Compares and writes the aliases of entities and groups. */
 final class Aliases {

@@ -18,15 +18,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
-import vaultsnapshot.recovery.recover.online.item.Item;
-import vaultsnapshot.recovery.recover.online.item.JsonItem;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.Difference.State;
-import vaultsnapshot.recovery.recover.plan.LiveComparison;
-import vaultsnapshot.recovery.recover.references.Ids;
-import vaultsnapshot.recovery.recover.references.ReferenceChange;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
@@ -34,6 +26,14 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.references.Ids;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Entities and groups, with their aliases and members. The API gives a missing one a new ID, so one

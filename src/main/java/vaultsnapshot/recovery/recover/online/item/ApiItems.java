@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.write.api.Item;
 
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface ApiItems {

@@ -1,4 +1,4 @@
-/** What all kinds of items share: the form of an item, and the running engine that gets it. */
+/** What all kinds of items share: an engine of the snapshot, and which of its items are wanted. */
 @NullMarked
 package vaultsnapshot.recovery.recover.online.item;
 

@@ -1,4 +1,4 @@
-/** Compares and writes KV secrets through Vault's API. */
+/** Chooses the KV secrets of a snapshot that the user wants. */
 @NullMarked
 package vaultsnapshot.recovery.recover.online.kv;
 

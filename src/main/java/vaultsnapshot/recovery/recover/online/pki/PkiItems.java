@@ -1,12 +1,10 @@
 package vaultsnapshot.recovery.recover.online.pki;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -14,25 +12,20 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
-import vaultsnapshot.recovery.recover.online.item.Item;
-import vaultsnapshot.recovery.recover.online.item.JsonItem;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
-import vaultsnapshot.recovery.recover.online.item.Products;
-import vaultsnapshot.recovery.recover.plan.LiveComparison;
-import vaultsnapshot.recovery.recover.plan.PkiAddresses;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.snapshot.items.ItemTable;
-import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.PkiForms;
+import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.compare.PkiAddresses;
 
 /** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
 public final class PkiItems implements ApiItems {
   private static final Pattern RECORDS =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
-
-  /** The names of settings in the API and in the storage. */
-  private static final Map<String, String> SETTINGS =
-      Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "config/urls", "urls");
 
   private final Map<String, JsonObject> records;
   private final LiveEngine live;
@@ -106,37 +99,12 @@ public final class PkiItems implements ApiItems {
   @Override
   public List<Item> settings() {
     List<Item> items = new ArrayList<>();
-    for (Map.Entry<String, String> names : new TreeMap<>(SETTINGS).entrySet()) {
-      JsonObject wanted = toApi(records.getOrDefault(names.getValue(), Json.of()));
-      Item item = settingsItem(live, names.getKey(), wanted);
+    for (Map.Entry<String, String> names : new TreeMap<>(PkiForms.SETTINGS).entrySet()) {
+      JsonObject wanted = PkiForms.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
+      Item item = PkiForms.settingsItem(live, names.getKey(), wanted);
       items.add(names.getKey().equals(PkiAddresses.NAME) ? keepingAddresses(item, wanted) : item);
     }
     return items;
-  }
-
-  /** Compares a role or settings with the engine from which they come. */
-  public static LiveComparison compareInOwnEngine(
-      LiveEngine live, RecordName record, JsonObject stored)
-      throws IOException, InterruptedException {
-    String name = record.itemName();
-    return SETTINGS.containsKey(name)
-        ? settingsItem(live, name, toApi(stored)).comparer().compare(name)
-        : PkiRoles.compareInOwnEngine(live, name, stored);
-  }
-
-  private static JsonObject toApi(JsonObject storedSettings) {
-    JsonObject settings = storedSettings.deepCopy();
-    // Vault stores unset addresses as empty texts, but doesn't accept those.
-    settings.asMap().values().removeIf(new JsonPrimitive("")::equals);
-    // The server computes this field.
-    settings.remove("version");
-    return settings;
-  }
-
-  private static Item settingsItem(LiveEngine live, String name, JsonObject wanted) {
-    JsonObject defaults =
-        ItemTable.find("pki", Objects.requireNonNull(SETTINGS.get(name))).fields().defaults();
-    return new JsonItem(wanted, Fields.ofApi().withDefaults(defaults)).asSettings(name, live);
   }
 
   /** Leaves the addresses that the API can't unset, and says so. */

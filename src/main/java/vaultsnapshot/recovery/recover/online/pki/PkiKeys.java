@@ -10,13 +10,13 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.StoredFields;
-import vaultsnapshot.recovery.recover.online.item.Item;
-import vaultsnapshot.recovery.recover.online.item.JsonItem;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.plan.Difference;
-import vaultsnapshot.recovery.recover.plan.Difference.State;
-import vaultsnapshot.recovery.recover.plan.LiveComparison;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** The private keys of a PKI engine. The API gives an imported key a new ID. */
 final class PkiKeys {

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.StoredFields;
-import vaultsnapshot.recovery.recover.online.item.JsonItem;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.api.JsonItem;
 
 /**
  * A CA certificate as a PKI engine stores it.

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.online.item.Item;
-import vaultsnapshot.recovery.recover.online.item.LiveEngine;
-import vaultsnapshot.recovery.recover.online.item.Products;
-import vaultsnapshot.recovery.recover.plan.Difference;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 /** Compares and writes stored CAs that no server of today writes, or that Vault refuses. */

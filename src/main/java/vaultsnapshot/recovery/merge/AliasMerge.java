@@ -1,0 +1,310 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+
+/**
+ * Merges the aliases of entities and groups, one at a time. An alias has an ID of its own, and
+ * links its owner to a login method. No login may belong to two owners: a server that starts with
+ * that merges them, and either one can lose its ID.
+ */
+final class AliasMerge {
+  private final IdentityDraft draft;
+  private final Choice choice;
+  private final ThreeStates states;
+  private final Set<String> returning;
+
+  /** The aliases of each state by their IDs. */
+  private final Map<String, Owned> from;
+
+  private final Map<String, Owned> to;
+  private final Map<String, Owned> now;
+
+  /** The login methods of all states by their accessors, each as it was first. */
+  private final Map<String, MountedEngine> methods = new HashMap<>();
+
+  /** The IDs of the present aliases that the accident has added, and that go. */
+  private final Set<String> removed = new HashSet<>();
+
+  private final Map<String, Owned> goingBack = new LinkedHashMap<>();
+
+  private record Owned(Identity owner, Alias alias) {
+    String id() {
+      return alias.id();
+    }
+
+    String login() {
+      return owner.loginKey(alias);
+    }
+
+    /** An entity has one alias at each login method, and a group has one in all. */
+    String slot() {
+      return owner.id() + (owner.isEntity() ? alias.accessor() : "");
+    }
+
+    boolean isSame(@Nullable Owned other) {
+      return other != null
+          && owner.id().equals(other.owner.id())
+          && alias.login().equals(other.alias.login())
+          && alias.customMetadata().equals(other.alias.customMetadata());
+    }
+  }
+
+  /**
+   * @param returning the UUIDs of the login methods that come back
+   */
+  AliasMerge(IdentityDraft draft, Choice choice, ThreeStates states, Set<String> returning) {
+    this.draft = draft;
+    this.choice = choice;
+    this.states = states;
+    this.returning = returning;
+    this.from = aliasesIn(draft.from);
+    this.to = aliasesIn(draft.to);
+    this.now = aliasesIn(draft.now);
+    for (ClusterState state : List.of(states.from, states.to, states.now)) {
+      state
+          .workingEngines()
+          .forEach(method -> methods.putIfAbsent(method.engine().accessor(), method));
+    }
+  }
+
+  void run() {
+    to.values().stream()
+        .filter(added -> !from.containsKey(added.id()))
+        .forEach(this::revertAddition);
+    from.values().stream().filter(old -> !old.isSame(to.get(old.id()))).forEach(this::revertChange);
+    dropBlocked();
+    apply();
+  }
+
+  /** An entity or group that the accident has added stays, with its aliases. */
+  private void revertAddition(Owned added) {
+    Owned present = now.get(added.id());
+    if (present == null || draft.from.get(added.owner().id()).isEmpty() || !wants(added)) {
+      return;
+    }
+    if (isMethodExcluded(added)) {
+      leaveOut(added);
+    } else if (added.isSame(present)) {
+      removed.add(added.id());
+    } else {
+      draft.leave(added.owner().id(), Reason.EDITED_AGAIN, List.of("aliases"));
+    }
+  }
+
+  private void revertChange(Owned old) {
+    Owned after = to.get(old.id());
+    Owned present = now.get(old.id());
+    String owner = old.owner().id();
+    if (old.isSame(present)
+        || !isChosen(old, after)
+        || (present == null && isRepairedByHand(old))) {
+      return;
+    }
+    if (draft.get(owner).isEmpty()) {
+      if (after != null && after.isSame(present) && wants(after)) {
+        takeFromNewOwner(old, after);
+      }
+    } else if (isMethodExcluded(old) || !hasMethodAfterwards(old)) {
+      leaveOut(old);
+    } else if (after == null
+        ? (present != null || hasDeletedSuccessor(old))
+        : !after.isSame(present)) {
+      draft.leave(owner, Reason.EDITED_AGAIN, List.of("aliases"));
+    } else if (present != null && choice.excludes(draft.refOf(present.owner().id()))) {
+      draft.leave(owner, Reason.LINK_LEFT_OUT, List.of(draft.presentPathOf(present.owner().id())));
+    } else {
+      goingBack.put(old.id(), old);
+    }
+  }
+
+  /**
+   * The accident has moved an alias, and its old owner doesn't exist afterwards. If that was
+   * deleted later, the login mustn't keep the new owner's permissions. Otherwise the alias waits
+   * for it.
+   */
+  private void takeFromNewOwner(Owned old, Owned moved) {
+    String owner = old.owner().id();
+    if (draft.wasDeleted(owner) || draft.from.get(moved.owner().id()).isEmpty()) {
+      draft.leave(
+          moved.owner().id(), Reason.LINK_LEFT_OUT, List.of(draft.refOf(owner).path().text()));
+    } else {
+      removed.add(moved.id());
+    }
+  }
+
+  /** Returns whether the accident replaced an alias, and somebody has removed that login since. */
+  private boolean hasDeletedSuccessor(Owned old) {
+    return draft.to.get(old.owner().id()).stream()
+        .flatMap(owner -> owner.aliases().stream())
+        .anyMatch(alias ->
+            alias.login().equals(old.alias().login())
+                && !from.containsKey(alias.id())
+                && !now.containsKey(alias.id()));
+  }
+
+  /** An alias that the accident has moved belongs to both owners. */
+  private boolean isChosen(Owned old, @Nullable Owned after) {
+    boolean isImplied =
+        methodOf(old)
+            .filter(method -> states.to.engine(method.uuid()).isEmpty())
+            .filter(method -> choice.wants(ItemRef.of(method.uuid(), method.path())))
+            .isPresent();
+    return (wants(old) || isImplied || (after != null && wants(after)))
+        && refsOf(old).noneMatch(choice::excludes);
+  }
+
+  private boolean isRepairedByHand(Owned old) {
+    return draft.now.get(old.owner().id()).stream()
+        .flatMap(owner -> owner.aliases().stream())
+        .anyMatch(alias -> !to.containsKey(alias.id()) && old.isSame(now.get(alias.id())));
+  }
+
+  /** An alias that can't go back stays where it is, and may block the next one. */
+  private void dropBlocked() {
+    for (boolean hasChanged = true; hasChanged; ) {
+      hasChanged = false;
+      Map<String, Owned> staying = stayingByLoginAndSlot();
+      for (Owned old : List.copyOf(goingBack.values())) {
+        Optional<Owned> blocker =
+            rivalsOf(old, staying).filter(rival -> !givesWay(rival)).findFirst();
+        if (blocker.isPresent()) {
+          goingBack.remove(old.id());
+          String holder = draft.presentPathOf(blocker.get().owner().id());
+          draft.leave(old.owner().id(), Reason.ALIAS_TAKEN, List.of(holder));
+          hasChanged = true;
+        }
+      }
+    }
+  }
+
+  private void apply() {
+    Map<String, Owned> staying = stayingByLoginAndSlot();
+    for (Owned old : goingBack.values()) {
+      for (Owned rival : rivalsOf(old, staying).toList()) {
+        if (isOnlyFromLogin(rival.owner())) {
+          draft.remove(rival.owner().id(), old.owner().id());
+        } else {
+          removed.add(rival.id());
+        }
+      }
+    }
+    for (Owned present : now.values()) {
+      if (removed.contains(present.id()) || goingBack.containsKey(present.id())) {
+        draft.change(present.owner().id(), owner -> owner.withoutAlias(present.id()));
+      }
+      Owned old = goingBack.get(present.id());
+      if (old != null) {
+        // Otherwise the server would take the entity for a part of the one that it was merged into.
+        List<String> merged = new ArrayList<>(present.owner().mergedIds());
+        if (merged.remove(old.owner().id())) {
+          draft.change(present.owner().id(), owner -> owner.withMergedIds(merged));
+        }
+      }
+    }
+    goingBack
+        .values()
+        .forEach(old -> draft.change(old.owner().id(), owner -> owner.withAlias(old.alias())));
+  }
+
+  private Map<String, Owned> stayingByLoginAndSlot() {
+    Map<String, Owned> staying = new HashMap<>();
+    for (Owned present : now.values()) {
+      if (!removed.contains(present.id())
+          && !goingBack.containsKey(present.id())
+          && !draft.isRemoved(present.owner().id())) {
+        staying.put(present.login(), present);
+        staying.put(present.slot(), present);
+      }
+    }
+    return staying;
+  }
+
+  private static Stream<Owned> rivalsOf(Owned old, Map<String, Owned> staying) {
+    return Stream.of(old.login(), old.slot()).map(staying::get).filter(Objects::nonNull).distinct();
+  }
+
+  /**
+   * Returns whether an alias is the work of a login or of the accident, and nobody has built on it.
+   * If an entity from a login was disabled, taking its alias away would let the user in again.
+   */
+  private boolean givesWay(Owned rival) {
+    String owner = rival.owner().id();
+    if (choice.excludes(draft.refOf(owner))) {
+      return false;
+    }
+    if (isOnlyFromLogin(rival.owner())) {
+      return true;
+    }
+    boolean hasNewOwner = draft.from.get(owner).isEmpty();
+    return !from.containsKey(rival.id())
+        && rival.isSame(to.get(rival.id()))
+        && !(hasNewOwner
+            && (Identity.isGenerated(rival.owner().name())
+                || IdentityMerge.isEditedLater(draft, owner)));
+  }
+
+  private boolean isOnlyFromLogin(Identity entity) {
+    return entity.isFromLogin()
+        && draft.from.get(entity.id()).isEmpty()
+        && !entity.isDisabled()
+        && entity.mfaMethods().isEmpty()
+        && entity.aliases().size() == 1
+        && draft.now.groupsNaming(entity).isEmpty();
+  }
+
+  private void leaveOut(Owned owned) {
+    String method =
+        methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().accessor());
+    draft.leave(owned.owner().id(), Reason.LINK_LEFT_OUT, List.of(method));
+  }
+
+  private boolean isMethodExcluded(Owned owned) {
+    return methodOf(owned)
+        .filter(method -> choice.excludes(ItemRef.of(method.uuid(), method.path())))
+        .isPresent();
+  }
+
+  private boolean hasMethodAfterwards(Owned owned) {
+    return methodOf(owned)
+        .map(MountedEngine::uuid)
+        .filter(uuid -> returning.contains(uuid) || states.now.engine(uuid).isPresent())
+        .isPresent();
+  }
+
+  private Optional<MountedEngine> methodOf(Owned owned) {
+    return Optional.ofNullable(methods.get(owned.alias().accessor()));
+  }
+
+  private boolean wants(Owned owned) {
+    return refsOf(owned).anyMatch(choice::wants) && refsOf(owned).noneMatch(choice::excludes);
+  }
+
+  /** {@code diff} shows the alias of a local login method as an item of its own. */
+  private Stream<ItemRef> refsOf(Owned owned) {
+    ItemRef owner = draft.refOf(owned.owner().id());
+    return owned.alias().isLocal()
+        ? Stream.of(owner, ItemRef.of(owned.id(), draft.pathOf(owned.alias().path())))
+        : Stream.of(owner);
+  }
+
+  private static Map<String, Owned> aliasesIn(IdentityStore store) {
+    Map<String, Owned> aliases = new LinkedHashMap<>();
+    for (Identity owner : store.all()) {
+      owner.aliases().forEach(alias -> aliases.put(alias.id(), new Owned(owner, alias)));
+    }
+    return aliases;
+  }
+}

@@ -1,0 +1,129 @@
+package vaultsnapshot.recovery.merge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/** What the issuers and keys of PKI and SSH engines need beyond the records of other items. */
+public final class CaRecords {
+  private static final Pattern NAMES = Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
+
+  private final Map<String, StoredItem> old;
+  private final Map<String, StoredItem> now;
+
+  /** Both have the items by their IDs, and all those that {@link #isNeeded} names. */
+  public CaRecords(Map<String, StoredItem> old, Map<String, StoredItem> now) {
+    this.old = old;
+    this.now = now;
+  }
+
+  /** Returns whether to read a record although the user didn't ask for its item. */
+  public static boolean isNeeded(RecordName name) {
+    return (name.type().isKey() || name.type().form().hasDefaults())
+        && NAMES.matcher(name.name()).matches();
+  }
+
+  public static boolean isIssuer(StoredItem item) {
+    return item.source().type().isKey() && item.source().name().startsWith("config/issuer/");
+  }
+
+  /** Returns what identifies an issuer or key also after it was imported again with another ID. */
+  public static Optional<String> materialOf(StoredItem item) {
+    if (!item.source().type().isKey() || !item.source().type().form().isStoredById()) {
+      return Optional.empty();
+    }
+    return Json.text(item.fields(), "certificate")
+        .or(() -> Json.text(item.fields(), "private_key"))
+        .map(text -> item.source().folder() + text.strip());
+  }
+
+  /**
+   * Returns the old items without which an issuer doesn't work as it did: its key, and the settings
+   * that make both the default where the engine has none.
+   */
+  public List<StoredItem> neededBy(StoredItem issuer) {
+    if (!isIssuer(issuer)) {
+      return List.of();
+    }
+    String folder = issuer.source().folder();
+    String keyId = Json.text(issuer.fields(), "key_id").orElse("");
+    List<StoredItem> needed = new ArrayList<>();
+    StoredItem key = old.get(folder + "config/key/" + keyId);
+    if (key != null && !now.containsKey(key.id())) {
+      needed.add(key);
+    }
+    addIfNoDefault(folder + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), needed);
+    addIfNoDefault(folder + "config/keys", keyId, needed);
+    return needed;
+  }
+
+  private void addIfNoDefault(String settings, String id, List<StoredItem> needed) {
+    if (!id.isEmpty()
+        && defaultIn(old, settings).equals(id)
+        && defaultIn(now, settings).isEmpty()) {
+      needed.add(old.get(settings));
+    }
+  }
+
+  private static String defaultIn(Map<String, StoredItem> items, String settings) {
+    StoredItem item = items.get(settings);
+    return item == null ? "" : Json.text(item.fields(), "default").orElse("");
+  }
+
+  /** Returns the ID of the issuer or key that these settings make the default, if they are such. */
+  public static Optional<String> defaultOf(StoredItem settings) {
+    return Json.text(settings.fields(), "default")
+        .filter(_ -> settings.source().name().matches("config/(issuers|keys)"))
+        .map(id -> settings.source().key().replaceFirst("s$", "/") + id);
+  }
+
+  /** Returns whether the old record would lift a revocation. */
+  public static boolean isRevokedSince(StoredItem old, StoredItem now) {
+    return isIssuer(old)
+        && Fields.isSet(now.fields().get("revoked"))
+        && !Fields.isSet(old.fields().get("revoked"));
+  }
+
+  /**
+   * Gives the other issuers their old chains, if a missing issuer was in them. The server computes
+   * chains only when it imports or deletes an issuer.
+   */
+  public List<RecordChange> chainsWith(StoredItem issuer, String path, String engineId)
+      throws IOException {
+    List<RecordChange> changes = new ArrayList<>();
+    if (!isIssuer(issuer) || now.containsKey(issuer.id())) {
+      return changes;
+    }
+    String certificate = Json.text(issuer.fields(), "certificate").orElse("");
+    for (StoredItem other : old.values()) {
+      StoredItem present = now.get(other.id());
+      if (present != null
+          && isIssuer(other)
+          && other.source().folder().equals(issuer.source().folder())
+          && Json.texts(other.fields(), "ca_chain").contains(certificate)) {
+        JsonObject record = present.json();
+        record.add("ca_chain", other.fields().get("ca_chain"));
+        String key = present.source().key();
+        changes.add(
+            new RecordChange(
+                path,
+                engineId,
+                key,
+                Optional.ofNullable(present.records().get(key)),
+                Optional.of(record.toString().getBytes(UTF_8))));
+      }
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,89 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Which changes the user wants to take back. Without a slash at its end, a path means the item and
+ * the folder with that name. With one, it means only the folder.
+ *
+ * @param namespace the one in which the user types paths. Nothing outside it is chosen
+ * @param paths those of {@code --path}
+ * @param lines the paths of single lines of {@code diff}. Without these and {@code paths}, all
+ *     changes are chosen
+ * @param oldCredentials the items whose passwords and keys go back too
+ * @param refused the IDs of items that the plan can't write. The merge does without them
+ */
+public record Choice(
+    String namespace,
+    Set<FullPath> paths,
+    Set<FullPath> lines,
+    Set<FullPath> excluded,
+    Set<FullPath> oldCredentials,
+    Set<String> refused) {
+  public static final Choice EVERYTHING =
+      new Choice("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+
+  /** Returns the same choice without some items. */
+  public Choice refusing(Set<String> ids) {
+    Set<String> all = new HashSet<>(refused);
+    all.addAll(ids);
+    return new Choice(namespace, paths, lines, excluded, oldCredentials, all);
+  }
+
+  public boolean wants(ItemRef item) {
+    boolean isAsked =
+        (paths.isEmpty() && lines.isEmpty()) || matches(paths, item) || lines.contains(item.path());
+    return isAsked
+        && !excludes(item)
+        && item.path().text().startsWith(FullPath.prefixOf(namespace));
+  }
+
+  /** Like {@link #wants}, in an engine that the accident has deleted. That is one line of diff. */
+  public boolean wantsWith(FullPath engine, ItemRef item) {
+    return wants(item) || (lines.contains(engine) && !excludes(item));
+  }
+
+  /** Returns whether an item must stay as it is, also if another write implies a change of it. */
+  public boolean excludes(ItemRef item) {
+    return refused.contains(item.id()) || matches(excluded, item);
+  }
+
+  boolean wantsOldCredentials(ItemRef item) {
+    return matches(oldCredentials, item);
+  }
+
+  /** Returns whether the user has asked for something inside an engine. */
+  public boolean wantsPartOf(FullPath engine) {
+    return Stream.concat(paths.stream(), lines.stream()).anyMatch(path -> isInside(engine, path));
+  }
+
+  public boolean excludesPartOf(FullPath engine) {
+    return excluded.stream().anyMatch(path -> isInside(engine, path));
+  }
+
+  private static boolean isInside(FullPath engine, FullPath path) {
+    return engine.contains(path) && !engine.equals(path);
+  }
+
+  private static boolean matches(Set<FullPath> typed, ItemRef item) {
+    return !typed.isEmpty()
+        && item.paths().flatMap(path -> waysToType(path).stream()).anyMatch(typed::contains);
+  }
+
+  /** Returns each path that means an item: its own, and its folders with and without the slash. */
+  public static List<FullPath> waysToType(FullPath item) {
+    List<FullPath> ways = new ArrayList<>();
+    for (FullPath path : item.withFolders()) {
+      ways.add(path);
+      if (path.isFolder()) {
+        ways.add(new FullPath(path.text().substring(0, path.text().length() - 1)));
+      }
+    }
+    return ways;
+  }
+}

@@ -1,0 +1,254 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/**
+ * Takes an accident's changes out of one item, as {@code git revert} does with the lines of a file.
+ *
+ * <table>
+ *   <caption>The rule for each field</caption>
+ *   <tr><th>the accident<th>now the field is<th>result
+ *   <tr><td>didn't change it<td>anything<td>untouched
+ *   <tr><td>changed it<td>as before the accident<td>already done
+ *   <tr><td>changed it<td>as the accident left it<td>goes back
+ *   <tr><td>changed it<td>something else<td>a conflict: it stays
+ * </table>
+ *
+ * <p>Few fields are merged alone, and all others count as one. A pause writes records without the
+ * server's checks, and two valid sets of settings can give a dangerous mixture: an AppRole with its
+ * old, empty list of networks and a later {@code bind_secret_id=false} lets anybody in.
+ */
+public final class FieldMerge {
+  /** The field with the data of a KV secret. */
+  static final String VALUE = "value";
+
+  private static final Pattern ALONE =
+      Pattern.compile(
+          "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|" + VALUE);
+
+  /** Each element of these lists is merged alone. */
+  private static final Set<String> POLICIES = Set.of("token_policies", "policies", "Policies");
+
+  /** The server refuses a lifetime above its maximum. */
+  private static final Map<String, String> MAXIMUMS =
+      Map.of(
+          "token_ttl", "token_max_ttl",
+          "ttl", "max_ttl",
+          "ttl_duration", "max_ttl_duration",
+          "default_ttl", "max_ttl",
+          "config.default_lease_ttl", "config.max_lease_ttl");
+
+  /** Login methods store these under a former name too, and use that if the new one is empty. */
+  private static final Map<String, List<String>> FORMER_NAMES =
+      Map.of(
+          "token_policies", List.of("policies", "Policies"),
+          "token_ttl", List.of("ttl", "TTL"),
+          "token_max_ttl", List.of("max_ttl", "MaxTTL"));
+
+  private final Fields rules;
+  private final JsonObject from;
+  private final JsonObject to;
+  private final JsonObject now;
+  private final JsonObject merged;
+  private final Set<String> conflicts = new TreeSet<>();
+  private final Set<String> editedBeside = new TreeSet<>();
+  private final Set<String> boundToPassword = new TreeSet<>();
+
+  /**
+   * What becomes of an item.
+   *
+   * @param fields all its fields afterwards
+   * @param writes whether these differ from the present ones
+   * @param conflicts the fields that stay, although the accident has changed them
+   * @param editedBeside the other fields that were edited later, and count as one with those
+   * @param boundToPassword the names and addresses that stay, because their password has changed
+   */
+  public record Result(
+      JsonObject fields,
+      boolean writes,
+      List<String> conflicts,
+      List<String> editedBeside,
+      List<String> boundToPassword) {
+    /** Returns the same result for an item of which other records must be written. */
+    Result writing() {
+      return new Result(fields, true, conflicts, editedBeside, boundToPassword);
+    }
+
+    /** Leaves out the cluster's data. */
+    @Override
+    public String toString() {
+      return "merged fields";
+    }
+  }
+
+  private FieldMerge(Fields rules, JsonObject from, JsonObject to, JsonObject now) {
+    this.rules = rules;
+    this.from = withPresentNames(from);
+    this.to = withPresentNames(to);
+    this.now = withPresentNames(now);
+    this.merged = this.now.deepCopy();
+  }
+
+  /**
+   * Merges the fields of an item before the accident, after it, and now.
+   *
+   * @param oldCredentials whether its passwords and keys go back too, with all that belongs to them
+   */
+  public static Result of(
+      Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
+    FieldMerge merge = new FieldMerge(rules, from, to, now);
+    Set<String> settled = merge.mergeCredentials(oldCredentials);
+    merge.mergeSettings(settled);
+    merge.keepLifetimesValid();
+    return merge.result(from, now);
+  }
+
+  /** Returns the fields that this has decided about. */
+  private Set<String> mergeCredentials(boolean oldCredentials) {
+    Set<String> settled = new HashSet<>(rules.credentials());
+    Set<String> goingBack = new HashSet<>(oldCredentials ? rules.credentials() : Set.of());
+    for (Fields.Account account : rules.accounts()) {
+      List<String> changed = rules.differing(account.others(), from, to);
+      boolean hasOtherPassword = differ(account.password(), from, to);
+      if (oldCredentials && (hasOtherPassword || !changed.isEmpty())) {
+        goingBack.addAll(account.others());
+      } else {
+        account.password().forEach(goingBack::remove);
+        if (hasOtherPassword || differ(account.password(), to, now)) {
+          settled.addAll(account.others());
+          boundToPassword.addAll(rules.differing(changed, from, now));
+        }
+      }
+    }
+    Fields.copy(goingBack, from, merged);
+    settled.addAll(goingBack);
+    return settled;
+  }
+
+  private void mergeSettings(Set<String> settled) {
+    Set<String> all = new TreeSet<>(rules.defaults().keySet());
+    Stream.of(from, to, now).forEach(state -> all.addAll(state.keySet()));
+    all.removeAll(settled);
+    all.removeAll(rules.ignored());
+    List<String> others = new ArrayList<>();
+    for (String field : all) {
+      if (POLICIES.contains(field) && isAlwaysList(field)) {
+        mergeElements(field);
+      } else if (ALONE.matcher(field).matches()) {
+        mergeAsOne(List.of(field));
+      } else {
+        others.add(field);
+      }
+    }
+    mergeAsOne(others);
+  }
+
+  private void mergeAsOne(List<String> fields) {
+    List<String> stillChanged = rules.differing(rules.differing(fields, from, to), from, now);
+    if (stillChanged.isEmpty()) {
+      return;
+    }
+    if (differ(fields, to, now)) {
+      conflicts.addAll(stillChanged);
+      rules.differing(fields, to, now).stream()
+          .filter(field -> !stillChanged.contains(field))
+          .forEach(editedBeside::add);
+    } else {
+      Fields.copy(stillChanged, from, merged);
+    }
+  }
+
+  /** An element is there or not, so it has no third state, and no conflict. */
+  private void mergeElements(String field) {
+    List<String> old = Json.texts(from, field);
+    List<String> damaged = Json.texts(to, field);
+    Set<String> elements = new LinkedHashSet<>(Json.texts(now, field));
+    elements.removeIf(element -> damaged.contains(element) && !old.contains(element));
+    old.stream().filter(element -> !damaged.contains(element)).forEach(elements::add);
+    if (elements.equals(Set.copyOf(Json.texts(now, field)))) {
+      return;
+    }
+    if (elements.equals(Set.copyOf(old))) {
+      // Terraform compares the order too.
+      Fields.copy(List.of(field), from, merged);
+    } else {
+      JsonArray list = new JsonArray();
+      elements.forEach(list::add);
+      merged.add(field, list);
+    }
+  }
+
+  private void keepLifetimesValid() {
+    MAXIMUMS.forEach((lifetime, maximum) -> {
+      List<String> both = List.of(lifetime, maximum);
+      long limit = Json.wholeNumber(merged, maximum).orElse(0L);
+      if (limit > 0
+          && Json.wholeNumber(merged, lifetime).orElse(0L) > limit
+          && differ(both, from, merged)) {
+        conflicts.addAll(rules.differing(both, merged, now));
+        Fields.copy(both, now, merged);
+      }
+    });
+  }
+
+  /** Returns a copy with one field for each setting that has two names. */
+  private static JsonObject withPresentNames(JsonObject stored) {
+    JsonObject fields = stored.deepCopy();
+    if (stored.has("token_policies")) {
+      FORMER_NAMES.forEach((name, formerNames) -> {
+        for (String former : formerNames) {
+          JsonElement value = fields.remove(former);
+          if (Fields.isSet(value) && !Fields.isSet(fields.get(name))) {
+            fields.add(name, value);
+          }
+        }
+      });
+    }
+    return fields;
+  }
+
+  private Result result(JsonObject storedFrom, JsonObject storedNow) {
+    Set<String> all = new TreeSet<>(merged.keySet());
+    all.addAll(now.keySet());
+    List<String> changed = rules.differing(all, merged, now);
+    JsonObject fields = storedNow.deepCopy();
+    Fields.copy(changed, merged, fields);
+    for (String name : changed) {
+      for (String former : FORMER_NAMES.getOrDefault(name, List.of())) {
+        fields.remove(former);
+        if (Fields.isSet(storedFrom.get(former))) {
+          fields.add(former, merged.get(name));
+        }
+      }
+    }
+    // What only the server changes doesn't count, or a second run would write it again.
+    boolean writes = !rules.ignored().containsAll(changed);
+    return new Result(
+        fields,
+        writes,
+        List.copyOf(conflicts),
+        List.copyOf(editedBeside),
+        List.copyOf(boundToPassword));
+  }
+
+  private boolean isAlwaysList(String field) {
+    return Stream.of(from, to, now).allMatch(state -> Fields.isList(rules.valueOf(state, field)));
+  }
+
+  private boolean differ(List<String> fields, JsonObject one, JsonObject other) {
+    return !rules.differing(fields, one, other).isEmpty();
+  }
+}

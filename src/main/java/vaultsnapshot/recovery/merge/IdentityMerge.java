@@ -1,0 +1,208 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+
+/**
+ * Merges the entities and groups of a namespace. Each is known by its ID, so a namesake gets
+ * nothing of the original. This class decides which ones exist, and their names, policies and
+ * metadata. The links between them follow in {@link MembershipMerge} and {@link AliasMerge}.
+ */
+final class IdentityMerge {
+  private static final Fields RULES = Fields.ofApi().shows("policies");
+
+  /** These count as one field, so both stay if the name must. */
+  private static final List<String> NAME_AND_DISABLED = List.of("name", "disabled");
+
+  private final IdentityDraft draft;
+  private final Choice choice;
+
+  private IdentityMerge(IdentityDraft draft, Choice choice) {
+    this.draft = draft;
+    this.choice = choice;
+  }
+
+  /**
+   * @param returning the UUIDs of the engines and login methods that come back
+   */
+  static Merge ofAllNamespaces(ThreeStates states, Choice choice, Set<String> returning) {
+    List<Merge> parts = new ArrayList<>();
+    for (String folder : states.from.identities().keySet()) {
+      MountedEngine engine = states.oldEngineIn(folder).orElseThrow();
+      IdentityDraft draft = new IdentityDraft(states, engine);
+      if (states.now.hasNamespaceOf(engine)) {
+        new IdentityMerge(draft, choice).run();
+        new MembershipMerge(draft, choice).run();
+        new AliasMerge(draft, choice, states, returning).run();
+      } else {
+        draft.from.all().stream()
+            .map(Identity::id)
+            .filter(id -> choice.wants(draft.refOf(id)))
+            .forEach(id -> draft.leave(id, Reason.NAMESPACE_DELETED, List.of()));
+      }
+      parts.add(draft.toMerge());
+    }
+    return Merge.join(parts.stream());
+  }
+
+  private void run() {
+    for (Identity old : draft.from.all()) {
+      if (!choice.wants(draft.refOf(old.id()))) {
+        continue;
+      }
+      Optional<Identity> after = draft.to.get(old.id());
+      if (after.isPresent()) {
+        revertEdit(old, after.get());
+      } else if (draft.now.get(old.id()).isEmpty()) {
+        revertDeletion(old);
+      }
+    }
+    keepNamesUnique();
+  }
+
+  private void revertEdit(Identity old, Identity after) {
+    Optional<Identity> now = draft.now.get(old.id());
+    if (!RULES.differing(old.settings(), after.settings()).isEmpty()) {
+      if (now.isEmpty()) {
+        draft.leave(old.id(), Reason.DELETED_LATER, List.of());
+        return;
+      }
+      FieldMerge.Result result =
+          FieldMerge.of(RULES, old.settings(), after.settings(), now.get().settings(), false);
+      if (result.writes()) {
+        draft.put(now.get().withSettings(result.fields(), old));
+      }
+      if (!result.conflicts().isEmpty()) {
+        draft.leave(old.id(), Reason.EDITED_AGAIN, result.conflicts());
+      }
+    }
+    if (now.isPresent() && old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {
+      mergeMfaSecrets(old);
+    }
+  }
+
+  private void mergeMfaSecrets(Identity old) {
+    if (!choice.wantsOldCredentials(draft.refOf(old.id()))) {
+      draft.leave(old.id(), Reason.KEPT_CREDENTIALS, List.of("MFA secret"));
+      return;
+    }
+    draft.giveOldMfaSecrets(old.id());
+    draft.change(
+        old.id(),
+        present -> {
+          Map<String, Identity> sources = new TreeMap<>();
+          present.mfaMethods().forEach(method -> sources.put(method, present));
+          old.mfaMethods().forEach(method -> sources.put(method, old));
+          return present.withMfaSecrets(sources);
+        });
+  }
+
+  private void revertDeletion(Identity old) {
+    Optional<Identity> successor = draft.to.namesakeOf(old).filter(this::isNew);
+    Optional<Identity> namesake = draft.now.namesakeOf(old).filter(this::isNew);
+    Optional<Reason> conflict = findConflict(successor, namesake);
+    if (conflict.isPresent()) {
+      draft.leave(old.id(), conflict.get(), List.of());
+      return;
+    }
+    if (namesake.isPresent() && choice.excludes(draft.refOf(namesake.get().id()))) {
+      return; // That one is excluded, or the plan has refused to remove it.
+    }
+    namesake.ifPresent(other -> draft.remove(other.id(), old.id()));
+    draft.put(old.withoutLinks());
+    draft.giveOldMfaSecrets(old.id());
+  }
+
+  private Optional<Reason> findConflict(Optional<Identity> successor, Optional<Identity> namesake) {
+    if (namesake.isEmpty()) {
+      return successor
+          .filter(then -> draft.now.get(then.id()).isEmpty())
+          .map(_ -> Reason.DELETED_LATER);
+    }
+    if (!successor.map(Identity::id).equals(namesake.map(Identity::id))) {
+      return Optional.of(Reason.CREATED_AGAIN);
+    }
+    return namesake
+        .filter(other -> isEditedLater(draft, other.id()))
+        .map(_ -> Reason.SUCCESSOR_EDITED);
+  }
+
+  private boolean isNew(Identity identity) {
+    return draft.from.get(identity.id()).isEmpty();
+  }
+
+  /** Returns whether its settings, aliases or memberships have changed since the accident. */
+  static boolean isEditedLater(IdentityDraft draft, String id) {
+    Identity after = draft.to.get(id).orElseThrow();
+    Identity now = draft.now.get(id).orElseThrow();
+    // Deleting the other end of a membership is no edit of this one.
+    Set<String> linked = new HashSet<>(linkedIds(draft.to, after));
+    linked.removeIf(other -> draft.now.get(other).isEmpty());
+    return !after
+            .withMembers(List.of())
+            .withParents(List.of())
+            .compareWithLater(now.withMembers(List.of()).withParents(List.of()))
+            .settings()
+            .isEmpty()
+        || !linked.equals(linkedIds(draft.now, now));
+  }
+
+  private static Set<String> linkedIds(IdentityStore store, Identity identity) {
+    return Stream.of(
+            identity.members().stream(),
+            identity.parents().stream(),
+            store.groupsNaming(identity).stream().map(Identity::id))
+        .flatMap(ids -> ids)
+        .filter(id -> store.get(id).isPresent())
+        .collect(Collectors.toSet());
+  }
+
+  /** One that keeps its present name can block the old name of the next one. */
+  private void keepNamesUnique() {
+    for (boolean hasChanged = true; hasChanged; ) {
+      hasChanged = false;
+      Map<String, List<Identity>> byName =
+          draft.all().stream().collect(Collectors.groupingBy(Identity::nameKey));
+      for (List<Identity> namesakes : byName.values()) {
+        Optional<Identity> holder = namesakes.stream().filter(this::hasItsPresentName).findFirst();
+        for (Identity other : namesakes) {
+          if (holder.isPresent() && !hasItsPresentName(other)) {
+            keepPresentName(other, holder.get());
+            hasChanged = true;
+          }
+        }
+      }
+    }
+  }
+
+  private boolean hasItsPresentName(Identity identity) {
+    return draft
+        .now
+        .get(identity.id())
+        .map(Identity::nameKey)
+        .equals(Optional.of(identity.nameKey()));
+  }
+
+  private void keepPresentName(Identity merged, Identity holder) {
+    Optional<Identity> now = draft.now.get(merged.id());
+    if (now.isEmpty()) {
+      draft.reset(merged.id());
+    } else {
+      JsonObject settings = merged.settings();
+      Fields.copy(NAME_AND_DISABLED, now.get().settings(), settings);
+      draft.put(merged.withSettings(settings, now.get()));
+    }
+    draft.leave(merged.id(), Reason.NAME_TAKEN, List.of(draft.presentPathOf(holder.id())));
+  }
+}

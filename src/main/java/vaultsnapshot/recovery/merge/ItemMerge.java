@@ -1,0 +1,280 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/** Merges roles, users, keys, CAs, policies and all other items that have records of their own. */
+final class ItemMerge {
+  private final ThreeStates states;
+  private final Choice choice;
+
+  /** The items that are stored by their IDs and are new since the first snapshot. */
+  private final Map<String, StoredItem> successorsThen;
+
+  private final Map<String, StoredItem> successorsNow;
+
+  /** The IDs of the keys and settings without which a chosen CA doesn't work. */
+  private final Set<String> implied = new HashSet<>();
+
+  ItemMerge(ThreeStates states, Choice choice) {
+    this.states = states;
+    this.choice = choice;
+    this.successorsThen = findSuccessors(states.to);
+    this.successorsNow = findSuccessors(states.now);
+    CaRecords cas = new CaRecords(states.from.items(), states.to.items());
+    for (StoredItem old : states.from.items().values()) {
+      if (states.to.item(old.id()).isEmpty() && CaRecords.isIssuer(old) && isChosen(old)) {
+        cas.neededBy(old).forEach(needed -> implied.add(needed.id()));
+      }
+    }
+  }
+
+  Merge run() {
+    Map<String, StoredItem> all = new LinkedHashMap<>(states.from.items());
+    // Settings exist also without a record, so a new record is no added item.
+    states.to.items().values().stream()
+        .filter(StoredItem::isSettings)
+        .forEach(settings -> all.putIfAbsent(settings.id(), settings));
+    Merge merge =
+        Merge.join(all.values().stream().filter(item -> !item.source().isQuota()).map(this::merge));
+    return withoutDeadDefaults(withUniqueNames(merge));
+  }
+
+  private Merge merge(StoredItem stored) {
+    Optional<MountedEngine> engine = states.oldEngineIn(stored.source().folder());
+    if (engine.isEmpty() || !isChosen(stored)) {
+      return Merge.NOTHING;
+    }
+    ItemRef item = refOf(stored);
+    Optional<StoredItem> to = states.to.item(stored.id());
+    if (stored.isSettings()) {
+      Optional<StoredItem> from = states.from.item(stored.id());
+      return rulesOf(stored).differing(fieldsOf(from), fieldsOf(to)).isEmpty()
+          ? Merge.NOTHING
+          : states.inEngine(engine.get(), item, present -> mergeSettings(item, present, stored));
+    }
+    if (to.filter(stored::isSameItemAs).isEmpty()) {
+      return states.inEngine(engine.get(), item, present -> revertDeletion(item, present, stored));
+    }
+    if (isSameSettings(stored, to.get()) && stored.credentialsLostIn(to.get()).isEmpty()) {
+      return Merge.NOTHING;
+    }
+    return states.inEngine(
+        engine.get(), item, present -> revertEdit(item, present, stored, to.get()));
+  }
+
+  private boolean isChosen(StoredItem stored) {
+    ItemRef item = refOf(stored);
+    return (implied.contains(stored.id()) && !choice.excludes(item))
+        || states
+            .oldEngineIn(stored.source().folder())
+            .filter(engine -> states.isChosen(choice, engine, item))
+            .isPresent();
+  }
+
+  private ItemRef refOf(StoredItem stored) {
+    return ItemRef.of(stored.main().orElseThrow())
+        .alsoAt(states.to.item(stored.id()).map(after -> new FullPath(after.path())));
+  }
+
+  private Merge mergeSettings(ItemRef item, Engine engine, StoredItem stored) {
+    Optional<StoredItem> from = states.from.item(stored.id());
+    Optional<StoredItem> now = states.now.item(stored.id());
+    Fields rules = rulesOf(stored);
+    FieldMerge.Result result =
+        FieldMerge.of(
+            rules, fieldsOf(from), fieldsOf(states.to.item(stored.id())), fieldsOf(now), false);
+    // Without a record of its own, the engine would read the missing fields as empty.
+    JsonObject fields = rules.defaults();
+    fields.asMap().putAll(result.fields().asMap());
+    Optional<StoredItem> wanted =
+        rules.differing(fields, fieldsOf(from)).isEmpty()
+            ? from
+            : Optional.of(stored.withFields(fields));
+    return Merge.ofFields(item, result, () -> new Wanted.Item(item, engine, now, wanted, false));
+  }
+
+  /** Merges an item that the accident has edited. */
+  private Merge revertEdit(ItemRef item, Engine engine, StoredItem old, StoredItem to) {
+    Optional<StoredItem> now = states.now.item(old.id());
+    if (now.filter(old::isSameItemAs).isEmpty()) {
+      return isSameSettings(old, to)
+          ? Merge.NOTHING
+          : Merge.leaving(item, now.isEmpty() ? Reason.DELETED_LATER : Reason.CREATED_AGAIN);
+    }
+    if (CaRecords.isRevokedSince(old, to)) {
+      return Merge.leaving(item, Reason.REVOKED);
+    }
+    boolean touchedCredentials = !old.credentialsLostIn(to).isEmpty();
+    boolean touchedAccount =
+        rulesOf(old).accounts().stream()
+            .anyMatch(account ->
+                !rulesOf(old).differing(account.others(), old.fields(), to.fields()).isEmpty());
+    boolean oldCredentials =
+        choice.wantsOldCredentials(item) && (touchedCredentials || touchedAccount);
+    FieldMerge.Result result =
+        FieldMerge.of(rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials);
+    List<String> lost = new ArrayList<>(old.credentialsLostIn(now.get()));
+    lost.retainAll(old.credentialsLostIn(to));
+    if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {
+      // Its present settings can name versions that the old key lacks.
+      return Merge.writing(new Wanted.Item(item, engine, now, Optional.of(old), true));
+    }
+    // Secret IDs are records of their own, so the fields don't show that they come back.
+    FieldMerge.Result ofAllRecords = oldCredentials && !lost.isEmpty() ? result.writing() : result;
+    return Merge.ofFields(
+            item,
+            ofAllRecords,
+            () ->
+                new Wanted.Item(
+                    item,
+                    engine,
+                    now,
+                    Optional.of(withFields(old, result.fields())),
+                    oldCredentials))
+        .noting(item, Reason.KEPT_CREDENTIALS, oldCredentials ? List.of() : lost);
+  }
+
+  /** Only records in JSON have fields that are merged alone. All others go back as they were. */
+  private static StoredItem withFields(StoredItem old, JsonObject fields) {
+    return old.source().type().form().isJson() ? old.withFields(fields) : old;
+  }
+
+  /** Merges an item that the accident has deleted, and maybe created again. */
+  private Merge revertDeletion(ItemRef item, Engine engine, StoredItem old) {
+    Optional<StoredItem> successor = inPlaceOf(old, states.to, successorsThen);
+    Optional<StoredItem> now = inPlaceOf(old, states.now, successorsNow);
+    if (now.isPresent() && old.isSameItemAs(now.get())) {
+      return mergeWithNamesake(item, engine, old, now.get());
+    }
+    if (successor.isPresent() && now.isEmpty()) {
+      return Merge.leaving(item, Reason.DELETED_LATER);
+    }
+    if (now.isPresent() && successor.filter(then -> then.isSameItemAs(now.get())).isEmpty()) {
+      return Merge.leaving(item, Reason.CREATED_AGAIN);
+    }
+    if (now.isPresent() && !isSameSettings(successor.orElseThrow(), now.get())) {
+      return Merge.leaving(item, Reason.SUCCESSOR_EDITED);
+    }
+    if (now.isPresent()
+        && CaRecords.materialOf(old).equals(CaRecords.materialOf(now.get()))
+        && CaRecords.isRevokedSince(old, now.get())) {
+      return Merge.leaving(item, Reason.REVOKED);
+    }
+    return Merge.writing(new Wanted.Item(item, engine, now, Optional.of(old), true));
+  }
+
+  /**
+   * A deleted item exists again. Without an ID, only its settings show whether it is the original,
+   * or a repair by hand, or something new.
+   */
+  private Merge mergeWithNamesake(ItemRef item, Engine engine, StoredItem old, StoredItem now) {
+    if (old.source().type().hasId()
+        || states.hasComeBack(states.oldEngineIn(old.source().folder()).orElseThrow())) {
+      return Merge.NOTHING;
+    }
+    if (!isSameSettings(old, now)) {
+      return Merge.leaving(item, Reason.CREATED_AGAIN);
+    }
+    List<String> lost = old.credentialsLostIn(now);
+    return choice.wantsOldCredentials(item) && !lost.isEmpty()
+        ? Merge.writing(new Wanted.Item(item, engine, Optional.of(now), Optional.of(old), true))
+        : Merge.NOTHING.noting(item, Reason.KEPT_CREDENTIALS, lost);
+  }
+
+  /** Returns the item itself, or a new one with its key or its name. */
+  private static Optional<StoredItem> inPlaceOf(
+      StoredItem old, ClusterState state, Map<String, StoredItem> successors) {
+    return state
+        .item(old.id())
+        .or(() -> CaRecords.materialOf(old).map(successors::get))
+        .or(() -> Optional.ofNullable(successors.get(nameOf(old))));
+  }
+
+  private Map<String, StoredItem> findSuccessors(ClusterState state) {
+    Map<String, StoredItem> successors = new HashMap<>();
+    for (StoredItem item : state.items().values()) {
+      if (isStoredById(item) && states.from.item(item.id()).isEmpty()) {
+        successors.put(nameOf(item), item);
+        CaRecords.materialOf(item).ifPresent(material -> successors.put(material, item));
+      }
+    }
+    return successors;
+  }
+
+  /** An item that is stored by its ID could get a name that another one keeps. */
+  private Merge withUniqueNames(Merge merge) {
+    Map<String, StoredItem> staying = new HashMap<>(states.now.items());
+    itemsOf(merge).forEach(write -> write.expected().ifPresent(item -> staying.remove(item.id())));
+    Map<String, StoredItem> holders = new HashMap<>();
+    staying.values().stream()
+        .filter(ItemMerge::isStoredById)
+        .forEach(item -> holders.put(nameOf(item), item));
+    for (Wanted.Item write :
+        itemsOf(merge).filter(each -> isStoredById(each.inEitherState())).toList()) {
+      StoredItem holder = holders.get(nameOf(write.inEitherState()));
+      if (holder != null) {
+        return withUniqueNames(replace(merge, write, Reason.NAME_TAKEN, holder.path()));
+      }
+    }
+    return merge;
+  }
+
+  /** The default CA or key of an engine is a link to it. */
+  private Merge withoutDeadDefaults(Merge merge) {
+    Set<String> existing = new HashSet<>(states.now.items().keySet());
+    itemsOf(merge).forEach(write -> existing.add(write.inEitherState().id()));
+    Merge rest = merge;
+    for (Wanted.Item write : itemsOf(merge).toList()) {
+      Optional<StoredItem> linked =
+          write.wanted().flatMap(CaRecords::defaultOf).flatMap(states.from::item);
+      if (linked.isPresent() && !existing.contains(linked.get().id())) {
+        rest = replace(rest, write, Reason.LINK_LEFT_OUT, linked.get().path());
+      }
+    }
+    return rest;
+  }
+
+  private static Merge replace(Merge merge, Wanted write, Reason reason, String detail) {
+    List<Wanted> others = merge.wanted().stream().filter(other -> !other.equals(write)).toList();
+    return new Merge(others, merge.leftovers()).noting(write.item(), reason, List.of(detail));
+  }
+
+  private static Stream<Wanted.Item> itemsOf(Merge merge) {
+    return merge.wanted().stream().map(Wanted.Item.class::cast);
+  }
+
+  private static boolean isSameSettings(StoredItem one, StoredItem other) {
+    return rulesOf(one)
+        .credentials()
+        .containsAll(rulesOf(one).differing(one.fields(), other.fields()));
+  }
+
+  private static boolean isStoredById(StoredItem item) {
+    return item.source().type().form().isStoredById();
+  }
+
+  private static String nameOf(StoredItem item) {
+    return item.main().orElseThrow().nameKey();
+  }
+
+  private static Fields rulesOf(StoredItem item) {
+    return item.source().type().fields();
+  }
+
+  private static JsonObject fieldsOf(Optional<StoredItem> item) {
+    return item.map(StoredItem::fields).orElseGet(JsonObject::new);
+  }
+}

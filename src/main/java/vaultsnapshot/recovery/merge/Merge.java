@@ -1,0 +1,104 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/**
+ * What is left to do to take back an accident, and what can't be done without losing later work.
+ * The plan is this merge before the writing, and the verdict is the same merge afterwards.
+ *
+ * <p>Items that the accident added stay. What it deleted and created again gives way to the
+ * original, unless that successor was edited afterwards.
+ */
+public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
+  static final Merge NOTHING = new Merge(List.of(), List.of());
+
+  /** Merges the cluster before the accident, after it, and now. */
+  public static Merge of(ThreeStates states, Choice choice) {
+    Merge engines = new EngineMerge(states, choice).run();
+    // Quotas and aliases belong to engines, so they must know which ones come back.
+    Set<String> returning =
+        engines.wanted().stream()
+            .filter(Wanted.WholeEngine.class::isInstance)
+            .map(engine -> engine.item().id())
+            .collect(Collectors.toSet());
+    return join(Stream.of(
+            engines,
+            new SettingsMerge(states, choice).run(),
+            new QuotaMerge(states, choice, returning).run(),
+            new ItemMerge(states, choice).run(),
+            new SecretMerge(states, choice).run(),
+            IdentityMerge.ofAllNamespaces(states, choice, returning)))
+        .withOneLeftoverPerDeletedNamespace();
+  }
+
+  private Merge withOneLeftoverPerDeletedNamespace() {
+    Set<FullPath> named =
+        leftovers.stream()
+            .filter(leftover -> leftover.reason() == Reason.NAMESPACE_DELETED)
+            .flatMap(namespace -> namespace.details().stream())
+            .map(FullPath::new)
+            .collect(Collectors.toSet());
+    List<Leftover> rest = new ArrayList<>(leftovers);
+    rest.removeIf(leftover ->
+        leftover.reason() == Reason.NAMESPACE_DELETED
+            && leftover.item().path().withFolders().stream().anyMatch(named::contains));
+    return new Merge(wanted, List.copyOf(rest));
+  }
+
+  static Merge join(Stream<Merge> parts) {
+    List<Wanted> wanted = new ArrayList<>();
+    List<Leftover> leftovers = new ArrayList<>();
+    parts.forEachOrdered(part -> {
+      wanted.addAll(part.wanted);
+      leftovers.addAll(part.leftovers);
+    });
+    return new Merge(List.copyOf(wanted), List.copyOf(leftovers));
+  }
+
+  static Merge writing(Wanted write) {
+    return new Merge(List.of(write), List.of());
+  }
+
+  static Merge leaving(ItemRef item, Reason reason, String... details) {
+    return new Merge(List.of(), List.of(new Leftover(item, reason, List.of(details))));
+  }
+
+  /** Returns the write and the conflicts that follow from the merge of an item's fields. */
+  static Merge ofFields(ItemRef item, FieldMerge.Result result, Supplier<Wanted> write) {
+    return (result.writes() ? writing(write.get()) : NOTHING)
+        .noting(item, Reason.EDITED_AGAIN, apiNames(result.conflicts()))
+        .noting(item, Reason.EDITED_BESIDE, apiNames(result.editedBeside()))
+        .noting(item, Reason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()));
+  }
+
+  static List<String> apiNames(List<String> fields) {
+    return fields.stream().map(Fields::apiName).toList();
+  }
+
+  /** Adds a leftover, if there are any details. */
+  Merge noting(ItemRef item, Reason reason, List<String> details) {
+    return details.isEmpty() ? this : plus(List.of(new Leftover(item, reason, details)));
+  }
+
+  public Merge plus(List<Leftover> others) {
+    return new Merge(wanted, Stream.concat(leftovers.stream(), others.stream()).toList());
+  }
+
+  /** Returns whether nothing is left to write, and nothing has failed. */
+  public boolean isDone() {
+    return wanted.isEmpty() && leftovers.stream().noneMatch(Leftover::isFailure);
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "merge";
+  }
+}

@@ -1,0 +1,75 @@
+package vaultsnapshot.recovery.merge;
+
+/** Why something isn't taken back. */
+public enum Reason {
+  /** The details name the fields. */
+  EDITED_AGAIN(Kind.CONFLICT),
+  /** Explains an {@link #EDITED_AGAIN}. The details name the other fields that were edited. */
+  EDITED_BESIDE(Kind.CONFLICT),
+  DELETED_LATER(Kind.CONFLICT),
+  /** Another item with its name was created after the accident. */
+  CREATED_AGAIN(Kind.CONFLICT),
+  /** The accident created another item with its name, and that one was edited afterwards. */
+  SUCCESSOR_EDITED(Kind.CONFLICT),
+  /** The detail is the engine's old path. */
+  ENGINE_DISABLED(Kind.CONFLICT),
+  /** Its engine is in another namespace now. The detail is the engine's old path. */
+  ENGINE_ELSEWHERE(Kind.CONFLICT),
+  /** It differs, and its engine was in another namespace, where its changes can't be seen. */
+  NOT_COMPARED(Kind.CONFLICT),
+  /** The details name the fields that would only work with the old password. */
+  BOUND_TO_PASSWORD(Kind.CONFLICT),
+  /** The detail is the path of what has its old name or path now. */
+  NAME_TAKEN(Kind.CONFLICT),
+  /** The detail is the path of the entity or group that has an alias in its alias's place. */
+  ALIAS_TAKEN(Kind.CONFLICT),
+  /** The detail is the path of the group that it can't join without containing itself. */
+  CYCLE(Kind.CONFLICT),
+
+  AUDIT_DEVICE(Kind.IMPOSSIBLE),
+  /** For the namespace itself, the detail is its path. */
+  NAMESPACE_DELETED(Kind.IMPOSSIBLE),
+  NAMESPACE_CHANGED(Kind.IMPOSSIBLE),
+  /** The detail is the path of the namespace. */
+  NAMESPACE_LOCKED(Kind.IMPOSSIBLE),
+  /** It is a namespace with its own unseal keys. */
+  OWN_KEYS(Kind.IMPOSSIBLE),
+  /** It is a salt, an engine's own key, or an unknown record of a built-in engine. */
+  FIXED_RECORD(Kind.IMPOSSIBLE),
+  /** The server was already disabling the engine in the first snapshot. */
+  INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
+  KV_UPGRADED(Kind.IMPOSSIBLE),
+  /** It is a CA that was revoked. */
+  REVOKED(Kind.IMPOSSIBLE),
+  /** The cluster can't take what the merge wants. The details say why, in whole sentences. */
+  REFUSED(Kind.IMPOSSIBLE),
+
+  /** The details name the passwords and keys. */
+  KEPT_CREDENTIALS(Kind.NOTE),
+  /** The detail is the path of the link's other end, which is excluded or no longer exists. */
+  LINK_LEFT_OUT(Kind.NOTE),
+  /** It is a KV secret that was deleted before the first snapshot. */
+  ALREADY_DELETED(Kind.NOTE),
+  /** The details are the numbers of a KV secret's older versions. */
+  DESTROYED_VERSIONS(Kind.NOTE);
+
+  /** What follows from a reason. */
+  public enum Kind {
+    /** Taking it back would lose later work. The user decides. */
+    CONFLICT,
+    /** No option of {@code undo} takes it back. */
+    IMPOSSIBLE,
+    /** It stays on purpose, and is no failure. */
+    NOTE
+  }
+
+  private final Kind kind;
+
+  Reason(Kind kind) {
+    this.kind = kind;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+}

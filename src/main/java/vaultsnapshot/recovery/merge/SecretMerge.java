@@ -1,0 +1,107 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Engine;
+
+/**
+ * Merges KV secrets. A secret is known by its engine and its name. Its value is one field, and the
+ * numbers of its versions don't count.
+ */
+final class SecretMerge {
+  private final ThreeStates states;
+  private final Choice choice;
+
+  SecretMerge(ThreeStates states, Choice choice) {
+    this.states = states;
+    this.choice = choice;
+  }
+
+  Merge run() {
+    return Merge.join(
+        states.from.secrets().entrySet().stream().map(old -> merge(old.getKey(), old.getValue())));
+  }
+
+  private Merge merge(String id, SecretState old) {
+    MountedEngine engine = states.from.engine(old.engine()).orElseThrow();
+    ItemRef item =
+        ItemRef.of(id, engine.path().resolve(old.name()))
+            .alsoAt(states.to.engine(old.engine()).map(after -> after.path().resolve(old.name())));
+    Optional<SecretState> to = states.to.secret(id);
+    Optional<SecretState> now = states.now.secret(id);
+    if (!states.isChosen(choice, engine, item)) {
+      return Merge.NOTHING;
+    }
+    if (old.hash().isEmpty() && to.isEmpty()) {
+      // People delete secrets on purpose too.
+      return states.hasComeBack(engine)
+          ? Merge.NOTHING
+          : Merge.leaving(item, Reason.ALREADY_DELETED);
+    }
+    Merge merge = Merge.NOTHING;
+    if (to.isEmpty()) {
+      merge = states.inEngine(engine, item, present -> revertDeletion(item, present, old, now));
+    } else if (gotAnEnd(old, to.get())
+        || !SecretState.FIELDS.differing(old.fields(), to.get().fields()).isEmpty()) {
+      merge =
+          states.inEngine(engine, item, present -> revertEdit(item, present, old, to.get(), now));
+    }
+    List<String> destroyed =
+        to.map(SecretState::destroyed).orElse(List.of()).stream()
+            .filter(number -> Long.parseLong(number) < old.version())
+            .filter(number -> !old.destroyed().contains(number))
+            .toList();
+    return merge.noting(item, Reason.DESTROYED_VERSIONS, destroyed);
+  }
+
+  /** Somebody can have put the old value back by hand, but without the secret's settings. */
+  private static Merge revertDeletion(
+      ItemRef item, Engine engine, SecretState old, Optional<SecretState> now) {
+    if (now.isEmpty()) {
+      return Merge.writing(new Wanted.KvSecret(item, engine, now, old, true, old.settings()));
+    }
+    FieldMerge.Result result =
+        FieldMerge.of(SecretState.FIELDS, old.fields(), Json.of(), now.get().fields(), false);
+    return result.conflicts().isEmpty()
+        ? Merge.ofFields(item, result, () -> write(item, engine, old, now.get(), result, false))
+        : Merge.leaving(item, Reason.CREATED_AGAIN);
+  }
+
+  private static Merge revertEdit(
+      ItemRef item, Engine engine, SecretState old, SecretState to, Optional<SecretState> now) {
+    if (now.isEmpty()) {
+      return Merge.leaving(item, Reason.DELETED_LATER);
+    }
+    FieldMerge.Result result =
+        FieldMerge.of(SecretState.FIELDS, old.fields(), to.fields(), now.get().fields(), false);
+    boolean needsVersion =
+        gotAnEnd(old, to)
+            && now.get().writtenAt().equals(to.writtenAt())
+            && now.get().hash().equals(to.hash());
+    return Merge.ofFields(
+        item,
+        needsVersion ? result.writing() : result,
+        () -> write(item, engine, old, now.get(), result, needsVersion));
+  }
+
+  /** Vault decides on a version's end when it is written, so only a new version takes that back. */
+  private static boolean gotAnEnd(SecretState old, SecretState to) {
+    return old.hash().isPresent() && !old.hasEnd() && to.hash().isPresent() && to.hasEnd();
+  }
+
+  private static Wanted write(
+      ItemRef item,
+      Engine engine,
+      SecretState old,
+      SecretState now,
+      FieldMerge.Result result,
+      boolean needsVersion) {
+    JsonObject settings = result.fields().deepCopy();
+    settings.remove(FieldMerge.VALUE);
+    boolean getsOldValue =
+        needsVersion || !Json.text(result.fields(), FieldMerge.VALUE).equals(now.hash());
+    return new Wanted.KvSecret(item, engine, Optional.of(now), old, getsOldValue, settings);
+  }
+}

@@ -1,0 +1,79 @@
+package vaultsnapshot.recovery.merge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/**
+ * A KV secret. It has only hashes of the value, because all values may not fit into memory.
+ *
+ * @param engine the UUID of its engine
+ * @param name its path below the engine
+ * @param hash nothing if its newest version is deleted
+ * @param entryHashes by the names in its value. They only tell people which entries differ
+ * @param settings as the API has them; empty for KV v1
+ * @param version the number of its newest version; 0 for KV v1
+ * @param writtenAt when that version was written; empty without one
+ * @param hasEnd whether Vault has deleted that version, or will by itself
+ * @param destroyed the numbers of its destroyed versions
+ */
+public record SecretState(
+    String engine,
+    String name,
+    Optional<String> hash,
+    Map<String, Integer> entryHashes,
+    JsonObject settings,
+    long version,
+    String writtenAt,
+    boolean hasEnd,
+    List<String> destroyed) {
+
+  /** Stands for the hash of a value that wasn't read, because no other state has the secret. */
+  public static final Optional<String> UNREAD = Optional.of("unread");
+
+  /** How the settings and the value of a secret are compared. */
+  public static final Fields FIELDS =
+      Fields.ofApi().withDefaults(Json.of("delete_version_after", "0s"));
+
+  /** Returns the same hash for a stored value and for the server's answer with it. */
+  public static String hashOf(JsonElement value) {
+    return Sha256.hex(value.toString().getBytes(UTF_8));
+  }
+
+  public SecretState withValue(JsonElement value) {
+    Map<String, Integer> entries = new HashMap<>();
+    if (value instanceof JsonObject object) {
+      object.asMap().forEach((key, entry) -> entries.put(key, entry.toString().hashCode()));
+    }
+    return new SecretState(
+        engine,
+        name,
+        Optional.of(hashOf(value)),
+        Map.copyOf(entries),
+        settings,
+        version,
+        writtenAt,
+        hasEnd,
+        destroyed);
+  }
+
+  JsonObject fields() {
+    JsonObject fields = settings.deepCopy();
+    hash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE, value));
+    return fields;
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return name;
+  }
+}

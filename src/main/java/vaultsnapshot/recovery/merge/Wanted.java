@@ -1,0 +1,168 @@
+package vaultsnapshot.recovery.merge;
+
+import com.google.gson.JsonObject;
+import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * One write that the merge wants. Each has the state that it expects, and isn't made if the cluster
+ * has another one by then. An empty state means that the item doesn't exist.
+ */
+public sealed interface Wanted {
+  ItemRef item();
+
+  /** Returns the namespace that it writes to, without a slash at its end. */
+  String namespace();
+
+  /**
+   * An engine or login method comes back with its records.
+   *
+   * @param successor the one that was enabled at its path, and gives way
+   * @param waitsForMove whether its path is free only after another engine has moved back
+   */
+  record WholeEngine(
+      ItemRef item, Engine original, Optional<MountedEngine> successor, boolean waitsForMove)
+      implements Wanted {
+    @Override
+    public String namespace() {
+      return original.namespace();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /** An engine or login method gets its old path. */
+  record Move(ItemRef item, Engine expected, Engine original) implements Wanted {
+    @Override
+    public String namespace() {
+      return expected.namespace();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * The settings of an engine, of KV v2 or of autopilot.
+   *
+   * @param engine as it is now. For autopilot, it is {@code sys/}
+   */
+  record Settings(
+      ItemRef item, RecordType type, Engine engine, JsonObject expected, JsonObject wanted)
+      implements Wanted {
+    @Override
+    public String namespace() {
+      return engine.namespace();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * A rate limit quota.
+   *
+   * @param limited the engine to which it applies, if it has one
+   */
+  record Quota(
+      ItemRef item, Optional<StoredItem> expected, StoredItem wanted, Optional<Engine> limited)
+      implements Wanted {
+    @Override
+    public String namespace() {
+      return "";
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * A role, user, key, policy or the like.
+   *
+   * @param engine as it is now
+   * @param expected the item itself, or the successor that gives way to it
+   * @param wanted nothing for settings that get their defaults
+   * @param oldCredentials whether it gets the passwords and keys of {@code wanted}
+   */
+  record Item(
+      ItemRef item,
+      Engine engine,
+      Optional<StoredItem> expected,
+      Optional<StoredItem> wanted,
+      boolean oldCredentials)
+      implements Wanted {
+    public StoredItem inEitherState() {
+      return wanted.or(() -> expected).orElseThrow();
+    }
+
+    @Override
+    public String namespace() {
+      return engine.namespace();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * A KV secret.
+   *
+   * @param engine as it is now
+   * @param getsOldValue whether it gets the value of {@code old}, and not only settings
+   */
+  record KvSecret(
+      ItemRef item,
+      Engine engine,
+      Optional<SecretState> expected,
+      SecretState old,
+      boolean getsOldValue,
+      JsonObject settings)
+      implements Wanted {
+    @Override
+    public String namespace() {
+      return engine.namespace();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+
+  /**
+   * An entity or group. One that is removed has the path of the original to which it gives way.
+   *
+   * @param oldMfaSecrets whether it gets the MFA secrets that it had before the accident
+   */
+  record EntityOrGroup(
+      ItemRef item,
+      MountedEngine engine,
+      Optional<Identity> expected,
+      Optional<Identity> wanted,
+      boolean oldMfaSecrets)
+      implements Wanted {
+    @Override
+    public String namespace() {
+      return engine.engine().namespace();
+    }
+
+    @Override
+    public String toString() {
+      return item.toString();
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package vaultsnapshot.recovery.recover.online;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Map;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.recover.online.item.ApiItems;
+import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Autopilot;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.write.api.Item;
+import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.MountSettings;
+import vaultsnapshot.recovery.write.api.Policies;
+import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.api.SystemForms;
+import vaultsnapshot.recovery.write.api.Workflows;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+
+/**
+ * The items below {@code sys/}: policies, workflows, the settings of engines, quotas and autopilot.
+ * The pause uses the quotas, and a restore can lose nodes with old settings of autopilot, so
+ * neither may come back in a pause.
+ */
+public final class SystemItems implements ApiItems {
+  private static final String QUOTA_SETTINGS = "quotas/config";
+  private static final Pattern RECORDS =
+      Pattern.compile("password_policy/.+|quotas/(config|rate-limit/.+)");
+
+  private final OnlineEngine source;
+
+  public SystemItems(OnlineEngine source) {
+    this.source = source;
+  }
+
+  @Override
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    Receiver<Item> ifWanted =
+        item -> {
+          if (source.wants(item.name())) {
+            receiver.accept(item);
+          }
+        };
+    if (source.touches(Policies.FOLDER)) {
+      new Policies(source.live, source.products(), source.home().policies()).read(ifWanted);
+    }
+    if (source.touches(Workflows.FOLDER)) {
+      readWorkflows(ifWanted);
+    }
+    if (source.touches("quotas/") || source.touches("policies/password/")) {
+      readQuotasAndPasswordPolicies(ifWanted);
+    }
+    for (Mount mount : source.home().mounts()) {
+      ifWanted.accept(
+          MountSettings.ofTuning(new Engine(source.engine.namespace(), mount), source.live.api()));
+    }
+    // Old settings can remove nodes from the cluster, so they never come back as a part of a
+    // folder.
+    if (source.isNamed(Autopilot.NAME) && source.engine.namespace().isEmpty()) {
+      JsonObject stored = source.snapshot.snapshot().json(Autopilot.RECORD).orElse(Json.of());
+      JsonItem settings = new JsonItem(Autopilot.settings(stored), Fields.ofApi());
+      ifWanted.accept(settings.asSettings(Autopilot.NAME, source.live));
+    }
+  }
+
+  private void readWorkflows(Receiver<Item> receiver) throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> stored : source.home().workflows().entrySet()) {
+      receiver.accept(
+          new Item(
+              Workflows.FOLDER + stored.getKey(),
+              target ->
+                  new Workflows(source.live, source.products())
+                      .compare(target, stored.getValue())));
+    }
+  }
+
+  private void readQuotasAndPasswordPolicies(Receiver<Item> receiver)
+      throws IOException, InterruptedException {
+    Map<String, JsonObject> records = source.home().entries(source.engine.mount(), RECORDS);
+    JsonObject defaults = ItemTable.find("system", QUOTA_SETTINGS).fields().defaults();
+    // Quotas exist only in the root namespace.
+    if (source.engine.namespace().isEmpty()) {
+      records.putIfAbsent(QUOTA_SETTINGS, defaults);
+    }
+    boolean isFromPause = ClientPause.isIn(records.getOrDefault(QUOTA_SETTINGS, Json.of()));
+    for (Map.Entry<String, JsonObject> record : records.entrySet()) {
+      String name = record.getKey().replaceFirst("^password_policy/", "policies/password/");
+      if (name.startsWith("quotas/") && isFromPause) {
+        Difference refusal =
+            Difference.because(
+                "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
+        receiver.accept(new Item(name, _ -> LiveComparison.of(refusal)));
+      } else {
+        Products products = source.products();
+        receiver.accept(
+            new Item(
+                name,
+                target -> SystemForms.compare(source.live, products, target, record.getValue())));
+      }
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package vaultsnapshot.recovery.write;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/** Finds out whether a plan could take from the command's own token what it needs to go on. */
+public final class OwnToken {
+  private static final String ADVICE =
+      " Then the command might not be able to finish. Use a root token, or create one without an entity and with a policy that this run doesn't change: vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
+
+  private final JsonObject token;
+  private final Engines present;
+  private final List<IdentityChange> changes;
+  private final Predicate<Engine> losesTokens;
+
+  /**
+   * @param token as {@code auth/token/lookup-self} shows it
+   * @param changes all that the run does to entities and groups
+   * @param losesTokens whether the run moves or replaces a present login method
+   */
+  public OwnToken(
+      JsonObject token,
+      Engines present,
+      List<IdentityChange> changes,
+      Predicate<Engine> losesTokens) {
+    this.token = token;
+    this.present = present;
+    this.changes = changes;
+    this.losesTokens = losesTokens;
+  }
+
+  /** Returns why the token would stop working in the middle of the run. */
+  public Optional<String> findRevocation() throws IOException {
+    return explain(revocations());
+  }
+
+  /**
+   * Returns why the command must not begin a pause with this token. That needs more than that the
+   * token goes on working: it must keep its permissions.
+   *
+   * @param isReplaced whether the run changes the policy with this name
+   */
+  public Optional<String> findDanger(Predicate<String> isReplaced) throws IOException {
+    List<String> dangers = new ArrayList<>(revocations());
+    Set<String> policies = new TreeSet<>(Json.texts(token, "policies"));
+    if (policies.contains("root") || !dangers.isEmpty()) {
+      return explain(dangers);
+    }
+    if (!entityId().isEmpty()) {
+      String folder = present.folderOf(present.owning("identity/").orElseThrow());
+      IdentityStore before = IdentityStore.read(present.snapshot(), folder);
+      IdentityStore after =
+          before.with(changes.stream().filter(change -> change.folder().equals(folder)).toList());
+      Optional<Identity> entity = before.get(entityId());
+      if (entity.isPresent()) {
+        policies.addAll(before.policiesOf(entity.get()));
+        dangers.addAll(
+            changesOfEntity(
+                entity.get(), before, after, present.namespace("").orElseThrow().policies()));
+      }
+    }
+    policies.stream()
+        .filter(isReplaced)
+        .forEach(policy -> dangers.add("change its policy " + policy));
+    return explain(dangers);
+  }
+
+  private List<String> revocations() throws IOException {
+    List<String> dangers = new ArrayList<>();
+    for (IdentityChange change : changes) {
+      if (change.id().equals(entityId())
+          && change.after().filter(entity -> !entity.isDisabled()).isEmpty()) {
+        dangers.add(
+            "remove or disable its entity " + change.before().map(Identity::name).orElse(""));
+      }
+    }
+    if (present.all().stream().filter(engine -> engine.mount().isLogin()).anyMatch(losesTokens)) {
+      for (String login : loginsOfAncestors()) {
+        present
+            .owning(login)
+            .filter(losesTokens)
+            .ifPresent(
+                method -> dangers.add("move or replace its login method " + method.fullPath()));
+      }
+    }
+    return dangers;
+  }
+
+  /** Returns where the token and its parents were issued. Revoking a token revokes its children. */
+  private Set<String> loginsOfAncestors() throws IOException {
+    Set<String> logins = new TreeSet<>(List.of(Json.text(token, "path").orElse("")));
+    if (Json.flag(token, "orphan").orElse(true)) {
+      return logins;
+    }
+    Map<String, StoredToken> byId = new HashMap<>();
+    present
+        .snapshot()
+        .scan(
+            List.of("sys/token/id/"),
+            (key, content) -> {
+              StoredToken stored = StoredJson.read("A token", content.read(), StoredToken.class);
+              byId.put(stored.id(), stored);
+            });
+    Optional<StoredToken> ancestor =
+        byId.values().stream()
+            .filter(stored -> Json.text(token, "accessor").equals(stored.accessor()))
+            .findFirst();
+    while (ancestor.isPresent()) {
+      ancestor.get().path().ifPresent(logins::add);
+      ancestor = ancestor.get().parent().map(byId::remove);
+    }
+    return logins;
+  }
+
+  private record StoredToken(
+      String id, Optional<String> accessor, Optional<String> parent, Optional<String> path) {
+    /** The ID is the token itself. */
+    @Override
+    public String toString() {
+      return "token";
+    }
+  }
+
+  private String entityId() {
+    return Json.text(token, "entity_id").orElse("");
+  }
+
+  private static Optional<String> explain(List<String> dangers) {
+    return dangers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Printable.line(
+                "For your own token, this run would "
+                    + String.join(", and ", dangers)
+                    + "."
+                    + ADVICE));
+  }
+
+  private static List<String> changesOfEntity(
+      Identity entity, IdentityStore before, IdentityStore after, Map<String, JsonObject> texts) {
+
+    Identity changed = after.get(entity.id()).orElseThrow();
+    // Templates in policies can use each of its fields.
+    if (!changed.compareWithLater(entity).settings().isEmpty()) {
+      return List.of("change its entity " + entity.name());
+    }
+    Set<String> policiesNow = before.policiesOf(entity);
+    Set<String> policiesLater = after.policiesOf(changed);
+    List<String> dangers = new ArrayList<>();
+    for (String policy : policiesNow) {
+      if (!policiesLater.contains(policy)) {
+        dangers.add("take away the policy %s, which it has through a group".formatted(policy));
+      }
+    }
+    for (String policy : policiesLater) {
+      if (!policiesNow.contains(policy)
+          && texts.getOrDefault(policy, Json.of()).toString().contains("deny")) {
+        dangers.add("give it the policy %s, which denies something".formatted(policy));
+      }
+    }
+    return dangers;
+  }
+}

@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.references.Ids;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
+
+/** An item that is one JSON object in the API, such as a role, a policy or a group of settings. */
+public final class JsonItem {
+  private final JsonObject wanted;
+  private final Fields fields;
+  private final Set<String> omitted = new HashSet<>();
+
+  /**
+   * @param wanted the snapshot's item in the form of the API
+   * @param fields must ignore what the server computes
+   */
+  public JsonItem(JsonObject wanted, Fields fields) {
+    this.wanted = wanted;
+    this.fields = fields;
+  }
+
+  /**
+   * Names fields that the API leaves out while they aren't set. It doesn't know other missing ones.
+   */
+  public JsonItem omitting(Collection<String> names) {
+    omitted.addAll(names);
+    return this;
+  }
+
+  /**
+   * Returns an item of settings that the engine has from its start, at first with their defaults.
+   */
+  public Item asSettings(String name, LiveEngine engine) {
+    return new Item(
+        name,
+        target -> {
+          JsonObject live = engine.read(target).orElse(Json.of());
+          boolean isUntouched = !engine.exists() && fields.differing(live, Json.of()).isEmpty();
+          State whenDifferent = isUntouched ? State.MISSING : State.LOSES_VALUE;
+          return compare(Optional.of(live), whenDifferent, body -> engine.write(target, body));
+        },
+        () -> fields.differing(wanted, Json.of()).isEmpty() ? Difference.SAME : Difference.MISSING);
+  }
+
+  /**
+   * Compares the item with the one that the server has now.
+   *
+   * @param write gets a body that also switches off what only the live item has
+   */
+  public LiveComparison compare(
+      Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
+    if (live.isEmpty()) {
+      return new LiveComparison(
+          Difference.MISSING,
+          ReferenceChange.between(Set.of(), Ids.in(wanted)),
+          () -> write.accept(wanted.deepCopy()));
+    }
+    return new LiveComparison(
+        differenceTo(live.get(), whenDifferent),
+        ReferenceChange.between(Ids.in(live.get()), Ids.in(wanted)),
+        () -> write.accept(withResets(live.get())));
+  }
+
+  public Difference differenceTo(JsonObject live, State whenDifferent) {
+    JsonObject known = knownTo(live);
+    List<String> steps = fields.between(live, known).stream().map(FieldChange::asStep).toList();
+    List<JsonElement> replaced =
+        fields.differing(live, known).stream().map(name -> fields.valueOf(live, name)).toList();
+    return Difference.ofChanges(whenDifferent, steps)
+        .seeing(replaced)
+        .losing(fields.differing(wanted, known));
+  }
+
+  /** Returns only the fields that differ, for an API that keeps the others. */
+  public JsonObject changesTo(JsonObject live) {
+    JsonObject body = new JsonObject();
+    for (String name : fields.differing(live, knownTo(live))) {
+      JsonElement value = fields.valueOf(wanted, name);
+      body.add(name, value.isJsonNull() ? emptyLike(fields.valueOf(live, name)) : value);
+    }
+    return body;
+  }
+
+  private JsonObject withResets(JsonObject live) {
+    JsonObject body = wanted.deepCopy();
+    body.asMap().putAll(changesTo(live).asMap());
+    return body;
+  }
+
+  /** Leaves out the fields of another version or product. */
+  private JsonObject knownTo(JsonObject live) {
+    JsonObject known = wanted.deepCopy();
+    known.keySet().removeIf(name -> !live.has(name) && !omitted.contains(name));
+    return known;
+  }
+
+  private static JsonElement emptyLike(JsonElement value) {
+    return switch (value) {
+      case JsonArray _ -> new JsonArray();
+      case JsonObject _ -> new JsonObject();
+      case JsonPrimitive single when single.isBoolean() -> new JsonPrimitive(false);
+      case JsonPrimitive single when single.isNumber() -> new JsonPrimitive(0);
+      default -> new JsonPrimitive("");
+    };
+  }
+}

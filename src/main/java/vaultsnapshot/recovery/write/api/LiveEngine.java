@@ -1,0 +1,99 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.Mount;
+
+/**
+ * A secrets engine or login method of the live cluster.
+ *
+ * @param api in its namespace
+ * @param path with a slash at its end
+ * @param description as the API shows it, or as the snapshot has it
+ * @param exists false if it must be enabled first
+ */
+public record LiveEngine(DataApi api, String path, JsonObject description, boolean exists) {
+  /**
+   * Finds the engine that has {@code path}. Vault gives the same answer if there is none and if the
+   * token may not use it.
+   */
+  public static Optional<LiveEngine> find(DataApi api, String path)
+      throws IOException, InterruptedException {
+    try {
+      String prefix = path.startsWith("auth/") ? "auth/" : "";
+      return api.read("sys/internal/ui/mounts/" + path)
+          .map(found -> new LiveEngine(api, prefix + found.get("path").getAsString(), found, true));
+    } catch (VaultException refused) {
+      if (refused.canRetry()) {
+        throw refused;
+      }
+      // With an invalid token, this fails too, and says so.
+      api.read("auth/token/lookup-self");
+      return Optional.empty();
+    }
+  }
+
+  /** Returns an engine of a fresh snapshot. */
+  public static LiveEngine of(DataApi api, Engine engine) {
+    Mount mount = engine.mount();
+    return new LiveEngine(api.in(engine.namespace()), mount.path(), mount.description(), true);
+  }
+
+  /** Returns its path with its namespace. */
+  public String fullPath() {
+    return FullPath.of(api.namespace(), path).text();
+  }
+
+  /** Returns its type, such as {@code KV v2} or {@code pki}. */
+  public String kind() {
+    return Mount.kindOf(description);
+  }
+
+  public String uuid() {
+    return Json.text(description, "uuid").orElse("");
+  }
+
+  public boolean isVersioned() {
+    return kind().equals(Mount.KV_V2);
+  }
+
+  public Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
+    return api.read(path + name);
+  }
+
+  public JsonObject write(String name, JsonObject body)
+      throws VaultException, InterruptedException {
+    return api.write(path + name, body);
+  }
+
+  /** Returns the settings of KV v2 that limit versions, as far as the token may read them. */
+  public JsonObject readConfig() throws IOException, InterruptedException {
+    Task<JsonObject> read = () -> read("config").orElse(Json.of());
+    return isVersioned() ? Task.unlessRefused(read).orElse(Json.of()) : Json.of();
+  }
+
+  /** Returns whether it accepts the data of an engine. KV v2 accepts that of KV v1 too. */
+  public boolean accepts(Mount other) {
+    return kind().equals(other.kind()) || (isVersioned() && other.kind().equals(Mount.KV_V1));
+  }
+
+  /** Returns whether it is still at its path. Another engine can have other readers. */
+  public boolean isUnchanged() throws IOException, InterruptedException {
+    return find(api, path)
+        .filter(now -> now.uuid().equals(uuid()) && now.kind().equals(kind()))
+        .isPresent();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return path;
+  }
+}

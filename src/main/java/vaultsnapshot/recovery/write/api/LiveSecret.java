@@ -1,0 +1,375 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+
+/** A KV secret in the live cluster, as it was when this object was created. */
+public final class LiveSecret {
+  public static final String DELETE_AFTER = "delete_version_after";
+  private static final long DEFAULT_VERSIONS = 10;
+
+  /** The settings of a new secret. */
+  private static final JsonObject NEW_METADATA =
+      Json.of(
+          "max_versions",
+          0,
+          "cas_required",
+          false,
+          DELETE_AFTER,
+          "0s",
+          "custom_metadata",
+          Json.of(),
+          "metadata_cas_required",
+          false);
+
+  private static final Fields SETTINGS = Fields.ofApi().withDefaults(NEW_METADATA);
+
+  private final LiveEngine engine;
+  private final String name;
+  private final JsonObject engineConfig;
+  private final Optional<JsonObject> metadata;
+  private final SecretVersions versions;
+
+  /**
+   * Reads the secret's settings and versions if it is in KV v2.
+   *
+   * @param name its path below the engine
+   * @param engineConfig the live engine's settings that limit versions
+   */
+  public LiveSecret(LiveEngine engine, String name, JsonObject engineConfig)
+      throws IOException, InterruptedException {
+    this.engine = engine;
+    this.name = name;
+    this.engineConfig = engineConfig;
+    metadata = engine.isVersioned() ? engine.read("metadata/" + name) : Optional.empty();
+    versions = new SecretVersions(metadata);
+  }
+
+  /**
+   * Compares it with a secret of the snapshot.
+   *
+   * @param named whether the user named this secret
+   * @param advises whether to name a {@code vault} command instead, if that does the same
+   */
+  public LiveComparison compare(KvSecret wanted, boolean named, boolean advises)
+      throws IOException, InterruptedException {
+    Optional<JsonElement> value = readValue(wanted);
+    Difference settings = compareSettings(wanted.settings());
+    Difference difference =
+        compareValue(wanted, value, named, advises).seeing(settings.seen()).losing(settings.lost());
+    // Versions have the same numbers only in the same secret.
+    List<Long> destroyed = versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
+    if (named && !destroyed.isEmpty()) {
+      difference =
+          difference.losing(
+              List.of(
+                  "its destroyed versions %s (to copy one, add --secret-version and --to)"
+                      .formatted(destroyed)));
+    }
+    return new LiveComparison(difference, () -> write(wanted, value));
+  }
+
+  /** Returns whether KV v2 has its metadata, even if its newest version is deleted. */
+  public boolean hasMetadata() {
+    return metadata.isPresent();
+  }
+
+  /**
+   * Returns whether its newest version is still the same. A version's value never changes.
+   *
+   * @param writtenAt an empty text if it had no version yet
+   */
+  public boolean isAsAt(long version, String writtenAt, boolean wasReadable) {
+    return hasMetadata()
+        && versions.current() == version
+        && (writtenAt.isEmpty()
+            || (versions.contains(version, Instant.parse(writtenAt))
+                && versions.isReadable(version) == wasReadable));
+  }
+
+  public boolean hasSettings(JsonObject settings) {
+    return compareSettings(settings).state() == State.SAME;
+  }
+
+  /** Returns whether Vault got this secret only after the wanted version was written. */
+  public boolean isCreatedAfter(KvSecret wanted) {
+    Optional<Instant> created = metadata.flatMap(LiveSecret::createdTime);
+    Optional<Instant> written = wanted.metadata().flatMap(LiveSecret::createdTime);
+    return created.isPresent() && written.isPresent() && created.get().isAfter(written.get());
+  }
+
+  private static Optional<Instant> createdTime(JsonObject metadata) {
+    return Json.text(metadata, "created_time").filter(time -> !time.isEmpty()).map(Instant::parse);
+  }
+
+  private Difference compareValue(
+      KvSecret wanted, Optional<JsonElement> value, boolean named, boolean advises) {
+    List<String> changes = new ArrayList<>();
+    if (metadata.isPresent()) {
+      changes.addAll(compareSettings(wanted.settings()).remarks());
+    }
+    if (destroysVersions(wanted)) {
+      changes.add("with this limit, the next write destroys older versions");
+    }
+    if (hasValue(value, wanted)) {
+      Optional<String> end =
+          unwantedEnd(wanted).map(time -> "Vault will delete the current version at " + time);
+      if (end.isPresent() && changes.isEmpty() && newVersionsEnd(wanted).isPresent()) {
+        return Difference.of(State.SAME, List.of(end.get() + " (delete_version_after)"));
+      }
+      end.ifPresent(changes::add);
+      return Difference.ofChanges(State.DIFFERENT, changes);
+    }
+    // These commands leave the settings as they are.
+    if (named && advises && changes.isEmpty()) {
+      Optional<String> advice = versionOf(wanted).flatMap(this::adviceFor);
+      if (advice.isPresent()) {
+        return Difference.because(advice.get());
+      }
+    }
+    newVersionsEnd(wanted).ifPresent(changes::add);
+    long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
+    if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
+      changes.add("version %d comes back as version 1".formatted(number));
+    }
+    if (value.isEmpty()) {
+      return Difference.of(State.MISSING, changes).seeing(versions.current());
+    }
+    changes.addAll(changedEntries(value.get(), wanted.data()));
+    if (keepsNoOldVersion(wanted)) {
+      changes.add("this can't be undone");
+      return Difference.of(State.LOSES_VALUE, changes)
+          .seeing(value.get())
+          .seeing(versions.current());
+    }
+    changes.add(
+        "to undo this later, run: vault kv rollback -version=%d %s"
+            .formatted(versions.current(), quotedPath()));
+    return Difference.of(State.DIFFERENT, changes).seeing(value.get());
+  }
+
+  private boolean destroysVersions(KvSecret wanted) {
+    long limit = Math.max(maxVersions(wanted.settings()), maxVersions(engineConfig));
+    return !wanted.settings().isEmpty()
+        && maxVersions(wanted.settings()) != maxVersions(metadata.orElse(NEW_METADATA))
+        && versions.count() > (limit == 0 ? DEFAULT_VERSIONS : limit);
+  }
+
+  /** The old limit of versions is written before the value. */
+  private boolean keepsNoOldVersion(KvSecret wanted) {
+    return !engine.isVersioned()
+        || Stream.of(metadata.orElse(NEW_METADATA), wanted.settings())
+            .anyMatch(own -> Math.max(maxVersions(own), maxVersions(engineConfig)) == 1);
+  }
+
+  /** Returns when Vault will delete the present version, if the snapshot's version had no end. */
+  private Optional<Instant> unwantedEnd(KvSecret wanted) {
+    boolean hadEnd =
+        wanted
+            .metadata()
+            .filter(version -> !version.get("deletion_time").getAsString().isEmpty())
+            .isPresent();
+    return metadata.isEmpty() || hadEnd
+        ? Optional.empty()
+        : versions.deletionTime(versions.current());
+  }
+
+  /** Says whether Vault deletes a version that {@link #write} adds. */
+  private Optional<String> newVersionsEnd(KvSecret wanted) {
+    // A secret of KV v1 has no settings, so the present ones stay.
+    return deletion(
+        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings(),
+        engineConfig);
+  }
+
+  /** Returns the present value, or nothing if there is none or if it is deleted. */
+  private Optional<JsonElement> readValue(KvSecret wanted)
+      throws IOException, InterruptedException {
+    if (!engine.isVersioned()) {
+      return engine.read(name).map(data -> data);
+    }
+    if (metadata.isEmpty()) {
+      return Optional.empty();
+    }
+    // A version never changes, so its number and time are enough.
+    return versionOf(wanted).filter(versions::isReadable).equals(Optional.of(versions.current()))
+        ? Optional.of(wanted.value())
+        : engine.read("data/" + name).map(version -> version.get("data"));
+  }
+
+  /** Returns the number of the wanted version if Vault has or had the same one. */
+  private Optional<Long> versionOf(KvSecret wanted) {
+    return wanted
+        .metadata()
+        .filter(version ->
+            versions.contains(
+                version.get("version").getAsLong(),
+                Instant.parse(version.get("created_time").getAsString())))
+        .map(version -> version.get("version").getAsLong());
+  }
+
+  private boolean hasValue(Optional<JsonElement> value, KvSecret wanted) {
+    return value.isPresent() && isSame(value.get(), wanted.value());
+  }
+
+  /** KV v2 rounds large numbers in its answers. KV v1 returns them as they are. */
+  private boolean isSame(JsonElement live, JsonElement wanted) {
+    return engine.isVersioned() ? live.equals(wanted) : Json.isIdentical(live, wanted);
+  }
+
+  /** A secret of KV v1 has no settings, so the present ones stay. */
+  private Difference compareSettings(JsonObject wanted) {
+    if (wanted.isEmpty()) {
+      return Difference.SAME;
+    }
+    JsonObject live = metadata.orElse(NEW_METADATA).deepCopy();
+    live.keySet().retainAll(NEW_METADATA.keySet());
+    return new JsonItem(wanted, SETTINGS).differenceTo(live, State.DIFFERENT);
+  }
+
+  /** Names the entries of the value, which are secret. Unlike settings, none of them is unset. */
+  private List<String> changedEntries(JsonElement value, JsonObject wanted) {
+    JsonObject live = value instanceof JsonObject entries ? entries : new JsonObject();
+    Set<String> keys = new TreeSet<>(live.keySet());
+    keys.addAll(wanted.keySet());
+    List<String> changes = new ArrayList<>();
+    for (String key : keys) {
+      if (!live.has(key)) {
+        changes.add("add " + key);
+      } else if (!wanted.has(key)) {
+        changes.add("remove " + key);
+      } else if (!isSame(live.get(key), wanted.get(key))) {
+        changes.add("change " + key);
+      }
+    }
+    return changes;
+  }
+
+  private static long maxVersions(JsonObject settings) {
+    return Json.wholeNumber(settings, "max_versions").orElse(0L);
+  }
+
+  /** Says after which time Vault deletes a new version: the shorter one of both settings. */
+  public static Optional<String> deletion(JsonObject own, JsonObject engineConfig) {
+    return Stream.of(own, engineConfig)
+        .flatMap(settings -> Json.text(settings, DELETE_AFTER).stream())
+        .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
+        .min(Comparator.comparing(time -> Duration.parse("PT" + time)))
+        .map("Vault will delete it after "::concat);
+  }
+
+  /**
+   * Returns how to bring back the version that was the newest at {@code time}, if Vault still has
+   * it. This needs no snapshot. Only a snapshot can show that nothing differs, because the settings
+   * have no versions.
+   *
+   * @param version the version that the user wants instead of the newest
+   */
+  public Optional<String> adviceFor(Instant time, Optional<Long> version) {
+    return version
+        .or(() -> versions.newestAt(time))
+        .filter(number -> versions.existedAt(number, time))
+        .flatMap(this::adviceFor);
+  }
+
+  /** Returns how to make a version current that Vault still has, if it isn't. */
+  private Optional<String> adviceFor(long version) {
+    if (versions.isDestroyed(version)) {
+      return Optional.empty();
+    }
+    boolean undelete = versions.isDeleted(version);
+    boolean rollback = version != versions.current();
+    if (!undelete && !rollback) {
+      return Optional.empty();
+    }
+    if (deletion(metadata.orElse(NEW_METADATA), engineConfig).isPresent()) {
+      // Vault would delete the version again, and its commands don't say so.
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Vault still has version %s, which has this value. Nothing was changed. To make it current, run:%s%s"
+            .formatted(
+                version,
+                undelete ? "\nvault kv undelete -versions=" + version + " " + quotedPath() : "",
+                rollback ? "\nvault kv rollback -version=" + version + " " + quotedPath() : ""));
+  }
+
+  /**
+   * Writes the value, and in KV v2 also the settings. There it fails if the secret has got another
+   * version since it was compared.
+   */
+  private void write(KvSecret wanted, Optional<JsonElement> comparedValue)
+      throws IOException, InterruptedException {
+    // Vault decides on a version's end when it is written, so only a new one stays.
+    boolean needsVersion =
+        !engine.isVersioned()
+            || !hasValue(comparedValue, wanted)
+            || (unwantedEnd(wanted).isPresent() && newVersionsEnd(wanted).isEmpty());
+    write(wanted.settings(), Optional.of(wanted).filter(_ -> needsVersion));
+  }
+
+  /**
+   * Writes settings, where it has others.
+   *
+   * @param value becomes its newest version, unless it has got another one since it was read
+   */
+  public void write(JsonObject settings, Optional<KvSecret> value)
+      throws IOException, InterruptedException {
+    if (!engine.isVersioned()) {
+      JsonObject data = value.orElseThrow().data();
+      engine.api().write(engine.path() + name, data, data);
+      return;
+    }
+    // The settings come first, because they limit how long the new version stays.
+    Optional<VaultException> refused = Optional.empty();
+    try {
+      if (!hasSettings(settings)) {
+        writeSettings(settings);
+      }
+    } catch (VaultException failure) {
+      refused = Optional.of(failure);
+    }
+    if (value.isPresent()) {
+      JsonObject options = Json.of("cas", versions.current());
+      JsonObject body = Json.of("options", options, "data", value.get().value());
+      engine.api().write(engine.path() + "data/" + name, body, value.get().data());
+    }
+    if (refused.isPresent()) {
+      throw new ExplainedException(
+          "It has its value again, but not its custom metadata and settings: "
+              + refused.get().getMessage());
+    }
+  }
+
+  private void writeSettings(JsonObject wanted) throws VaultException, InterruptedException {
+    JsonObject body = NEW_METADATA.deepCopy();
+    body.asMap().putAll(wanted.asMap());
+    // OpenBao can demand the number of the present settings. Vault ignores it.
+    body.addProperty(
+        "metadata_cas",
+        Json.wholeNumber(metadata.orElse(NEW_METADATA), "current_metadata_version").orElse(0L));
+    engine.api().write(engine.path() + "metadata/" + name, body, wanted);
+  }
+
+  private String quotedPath() {
+    return engine.api().arguments(engine.path() + name);
+  }
+}

@@ -1,0 +1,192 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+
+/** The settings of an engine or login method that {@code vault secrets tune} changes. */
+public final class MountSettings {
+  /** The fields of the mount table that are written, or that the server computes. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          "table",
+          "path",
+          "type",
+          "description",
+          "config",
+          "options",
+          "local",
+          "seal_wrap",
+          "external_entropy_access",
+          "plugin_version",
+          "uuid",
+          "backend_aware_uuid",
+          "accessor",
+          "namespace_id",
+          "tainted",
+          "running_plugin_version",
+          "running_sha256");
+
+  private static final List<String> LIFETIMES = List.of("default_lease_ttl", "max_lease_ttl");
+  private static final String LOCKOUT = "user_lockout_config";
+
+  /** By their stored numbers. */
+  private static final List<String> TOKEN_TYPES =
+      List.of("default-service", "service", "batch", "default-service", "default-batch");
+
+  private MountSettings() {}
+
+  /** Returns the item for the path of an engine itself. */
+  public static Item ofEngine(Mount stored, LiveEngine live) {
+    return new Item(
+        "",
+        _ -> {
+          LiveEngine now = LiveEngine.find(live.api(), live.path()).orElse(live);
+          return compare(stored, now, live.exists() ? State.LOSES_VALUE : State.MISSING);
+        },
+        () -> Difference.MISSING.losing(StoredFields.otherThan(KNOWN, stored.description())));
+  }
+
+  /** Returns the item below {@code sys/} that {@code diff} shows for an engine's settings. */
+  public static Item ofTuning(Engine engine, DataApi api) {
+    return new Item(
+        nameOf(engine.mount().path()),
+        target -> {
+          LiveEngine live = findTuned(engine, target, api);
+          LiveComparison comparison = compare(engine.mount(), live);
+          if (live.kind().equals(engine.mount().kind()) || !engine.mount().hasUserData()) {
+            return comparison;
+          }
+          String problem =
+              "It was %s, and is %s now. Vault can't change that back."
+                  .formatted(engine.mount().kind(), live.kind());
+          return comparison.with(comparison.difference().failing(List.of(problem)));
+        });
+  }
+
+  private static String nameOf(String enginePath) {
+    return (enginePath.startsWith("auth/") ? "" : "mounts/") + enginePath + "tune";
+  }
+
+  private static LiveEngine findTuned(Engine engine, String target, DataApi api)
+      throws IOException, InterruptedException {
+    String path = target.replaceFirst("^mounts/", "").replaceFirst("tune$", "");
+    if (path.equals(engine.mount().path())) {
+      Optional<LiveEngine> itself = new LiveEngines(api).find(engine);
+      if (itself.isPresent()) {
+        return itself.get();
+      }
+    }
+    return LiveEngine.find(api, path)
+        .filter(live -> live.path().equals(path))
+        .orElseThrow(
+            () -> new ExplainedException("Vault has no %s. Recover that first.".formatted(path)));
+  }
+
+  /** Compares stored settings with those of an engine that exists. */
+  public static LiveComparison compare(Mount stored, LiveEngine engine)
+      throws IOException, InterruptedException {
+    return compare(stored, engine, State.LOSES_VALUE);
+  }
+
+  private static LiveComparison compare(Mount stored, LiveEngine engine, State whenDifferent)
+      throws IOException, InterruptedException {
+    JsonObject wanted = wanted(stored);
+    JsonObject live = read(engine, wanted);
+    Fields fields = Fields.ofApi().withDefaults(Json.of("token_type", TOKEN_TYPES.getFirst()));
+    // These can only be set when an engine is enabled.
+    fields.ignores("force_no_cache plugin_name");
+    JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
+    return new LiveComparison(
+        item.differenceTo(live, whenDifferent),
+        () -> engine.api().write("sys/" + nameOf(engine.path()), body(item.changesTo(live), live)));
+  }
+
+  /** Returns the stored settings as the API shows them. */
+  private static JsonObject wanted(Mount mount) {
+    JsonObject settings = mount.settings();
+    Json.wholeNumber(settings, "token_type")
+        .filter(number -> number < TOKEN_TYPES.size())
+        .ifPresent(
+            number -> settings.addProperty("token_type", TOKEN_TYPES.get(number.intValue())));
+    JsonObject lockout = Json.objectOrEmpty(settings, LOCKOUT);
+    settings.add(
+        LOCKOUT,
+        Json.of(
+            "user_lockout_threshold", Json.wholeNumber(lockout, "lockout_threshold"),
+            "user_lockout_duration",
+                Optional.ofNullable(lockout.get("lockout_duration")).map(Mount::seconds),
+            "user_lockout_counter_reset_duration",
+                Optional.ofNullable(lockout.get("lockout_counter_reset")).map(Mount::seconds),
+            "user_lockout_disable", Json.flag(lockout, "disable_lockout")));
+    return withOtherSettings(settings, mount.description());
+  }
+
+  private static JsonObject read(LiveEngine engine, JsonObject wanted)
+      throws IOException, InterruptedException {
+    String path = (engine.path().startsWith("auth/") ? "sys/" : "sys/mounts/") + engine.path();
+    Optional<JsonObject> exact =
+        Task.unlessRefused(() -> engine.api().read(path.replaceFirst("/$", "")))
+            .orElse(Optional.empty());
+    JsonObject description = exact.orElse(engine.description());
+    JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
+    if (exact.isEmpty()) {
+      // Elsewhere, HashiCorp Vault shows the server's default for a lifetime that isn't set.
+      LIFETIMES.stream().filter(name -> !wanted.has(name)).forEach(settings::remove);
+    }
+    settings.asMap().remove("token_type", new JsonPrimitive("default"));
+    return withOtherSettings(settings, description);
+  }
+
+  /** Adds what the mount table has beside its settings. An engine's version of KV can't go back. */
+  private static JsonObject withOtherSettings(JsonObject settings, JsonObject description) {
+    JsonObject options = Json.objectOrEmpty(description, "options").deepCopy();
+    options.remove("version");
+    settings.add("options", options);
+    settings.add("description", description.get("description"));
+    String version = Json.text(description, "plugin_version").orElse("");
+    settings.addProperty("plugin_version", new Plugin("", version).version());
+    Json.objectOrEmpty(settings, LOCKOUT)
+        .entrySet()
+        .removeIf(field -> !Fields.isSet(field.getValue()));
+    return settings;
+  }
+
+  /** The API takes some settings in another form than it shows them. */
+  private static JsonObject body(JsonObject changes, JsonObject live) {
+    for (String name : LIFETIMES) {
+      changes.asMap().replace(name, new JsonPrimitive(0), new JsonPrimitive("system"));
+    }
+    if (changes.get("options") instanceof JsonObject options) {
+      // It keeps the options that aren't sent, and removes empty ones.
+      Json.objectOrEmpty(live, "options")
+          .keySet()
+          .forEach(name -> options.asMap().putIfAbsent(name, new JsonPrimitive("")));
+    }
+    if (changes.get(LOCKOUT) instanceof JsonObject lockout) {
+      JsonObject sent =
+          Json.of("lockout_disable", Json.flag(lockout, "user_lockout_disable").orElse(false));
+      for (String name :
+          List.of("lockout_threshold", "lockout_duration", "lockout_counter_reset_duration")) {
+        sent.addProperty(name, Json.wholeNumber(lockout, "user_" + name).orElse(0L).toString());
+      }
+      changes.add(LOCKOUT, sent);
+    }
+    return changes;
+  }
+}

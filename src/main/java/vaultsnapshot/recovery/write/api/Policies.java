@@ -1,0 +1,141 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.products.ProductOptions;
+import vaultsnapshot.recovery.products.StoredFields;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+
+/**
+ * Policies.
+ *
+ * @param policies by their names
+ */
+public record Policies(LiveEngine system, Products products, Map<String, JsonObject> policies) {
+  public static final String FOLDER = "policies/acl/";
+  private static final String EXPIRATION = "expiration";
+
+  /** Vault writes these itself, and refuses changes. */
+  private static final Set<String> BUILT_IN = Set.of("root", "response-wrapping", "control-group");
+
+  /** The fields of {@link Stored}, and those that the server computes. */
+  private static final Set<String> KNOWN =
+      Set.of(
+          "Raw",
+          "Templated",
+          "Expiration",
+          "CASRequired",
+          "AllowSlashesInIdentityTemplates",
+          "AllowWildcardsInIdentityTemplates",
+          "Version",
+          "DataVersion",
+          "Type",
+          "Modified");
+
+  /** Only OpenBao has the fields after the second. */
+  record Stored(
+      @SerializedName("Raw") String text,
+      @SerializedName("Templated") Optional<Boolean> templated,
+      @SerializedName("Expiration") Optional<String> expiration,
+      @SerializedName("CASRequired") Optional<Boolean> casRequired,
+      @SerializedName("AllowSlashesInIdentityTemplates") Optional<Boolean> allowsSlashes,
+      @SerializedName("AllowWildcardsInIdentityTemplates") Optional<Boolean> allowsWildcards) {}
+
+  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
+      if (!BUILT_IN.contains(policy.getKey())) {
+        String name = FOLDER + policy.getKey();
+        JsonObject stored = policy.getValue();
+        receiver.accept(
+            new Item(name, target -> compareStored(target, stored))
+                .losing(() -> StoredFields.otherThan(KNOWN, stored))
+                .losing(() -> products.lostOptions(ProductOptions.POLICY, stored)));
+      }
+    }
+  }
+
+  LiveComparison compareStored(String target, JsonObject stored)
+      throws IOException, InterruptedException {
+    return compare(target, body(StoredJson.read("sys/" + target, stored, Stored.class)));
+  }
+
+  private JsonObject body(Stored policy) throws ExplainedException {
+    Optional<Instant> end = policy.expiration().flatMap(Policies::time);
+    if (end.filter(Instant.now()::isAfter).isPresent()) {
+      throw new ExplainedException(
+          "It expired at %s. To read it, run 'vault-snapshot open'.".formatted(end.get()));
+    }
+    if (!products.toOpenBao()) {
+      return Json.of("policy", policy.text());
+    }
+    // Vault always fills a template with a value that has a slash.
+    boolean slashes =
+        products.fromOpenBao()
+            ? policy.allowsSlashes().orElse(false)
+            : policy.templated().orElse(false);
+    return Json.of(
+        "policy",
+        policy.text(),
+        EXPIRATION,
+        end.map(Instant::toString),
+        "cas_required",
+        policy.casRequired().orElse(false),
+        "allow_slashes_in_identity_templates",
+        slashes,
+        "allow_wildcards_in_identity_templates",
+        policy.allowsWildcards().orElse(false));
+  }
+
+  /** Go stores the year 1 if there is no time. */
+  private static Optional<Instant> time(String text) {
+    return Optional.of(text)
+        .filter(time -> !time.startsWith("0001"))
+        .map(time -> OffsetDateTime.parse(time).toInstant());
+  }
+
+  private LiveComparison compare(String target, JsonObject wanted)
+      throws IOException, InterruptedException {
+    Optional<JsonObject> live = system.read(target);
+    if (live.isPresent()) {
+      // The server shows the time in its own zone.
+      Optional<Instant> end = Json.text(live.get(), EXPIRATION).flatMap(Policies::time);
+      live.get().addProperty(EXPIRATION, end.map(Instant::toString).orElse(""));
+    }
+    JsonObject body = wanted.deepCopy();
+    if (products.toOpenBao()) {
+      // OpenBao refuses the write if the policy has another version now. -1 means that there is
+      // none.
+      Optional<Long> version =
+          live.isEmpty() ? Optional.of(-1L) : Json.wholeNumber(live.get(), "version");
+      version.ifPresent(number -> body.addProperty("cas", number));
+    }
+    // The API replaces all fields of a policy.
+    LiveComparison comparison =
+        new JsonItem(wanted, Fields.ofApi().ignores("name version modified"))
+            .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
+    Optional<String> end = Json.text(wanted, EXPIRATION);
+    return live.isEmpty() && end.isPresent()
+        ? comparison.with(Difference.of(State.MISSING, List.of("it expires at " + end.get())))
+        : comparison;
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return FOLDER;
+  }
+}

@@ -1,0 +1,79 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** Moves an engine or login method through the API, which revokes its leases and tokens. */
+public final class Remount {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private Remount() {}
+
+  /**
+   * Moves it, and waits until the server has finished.
+   *
+   * @param target the engine with its new namespace and path
+   */
+  public static void move(LiveEngine live, Engine target) throws IOException, InterruptedException {
+    boolean staysInNamespace = live.api().namespace().equals(target.namespace());
+    DataApi api = staysInNamespace ? live.api() : live.api().in("");
+    JsonObject paths =
+        staysInNamespace
+            ? Json.of("from", live.path(), "to", target.mount().path())
+            : Json.of("from", live.fullPath(), "to", target.fullPath());
+    String id = Json.text(api.write("sys/remount", paths), "migration_id").orElse("");
+    Polling.REAL_TIME.until(LIMIT, () -> hasEnded(api, id, target));
+    if (!isAt(api, target)) {
+      throw new ExplainedException(
+          "Vault hasn't moved it. The active node's log says why. Leases that can't be revoked are the usual cause.");
+    }
+    // The server changes a quota's path only in its memory, and stores the one from before the
+    // move.
+    Task.unlessRefused(
+        () -> repoint(api, RateLimits.read(api.in("")), target.path(), target.path()));
+  }
+
+  /** Writes the quotas that limit the engine at one path, so that they limit another path. */
+  public static boolean repoint(DataApi api, RateLimits quotas, FullPath from, FullPath to)
+      throws IOException, InterruptedException {
+    for (Map.Entry<String, JsonObject> quota : quotas.limits().entrySet()) {
+      String path = Json.text(quota.getValue(), "path").orElse("");
+      if (path.startsWith(from.text())) {
+        JsonObject moved = quota.getValue().deepCopy();
+        moved.addProperty("path", to.text() + path.substring(from.text().length()));
+        RateLimits.write(api.in(""), quota.getKey(), moved);
+      }
+    }
+    return true;
+  }
+
+  /** Old servers move at once, and not each token may read the status. */
+  private static boolean hasEnded(DataApi api, String id, Engine target)
+      throws IOException, InterruptedException {
+    Optional<String> status =
+        id.isEmpty()
+            ? Optional.empty()
+            : Task.unlessRefused(() -> api.read("sys/remount/status/" + id).orElse(Json.of()))
+                .flatMap(
+                    answer -> Json.text(Json.objectOrEmpty(answer, "migration_info"), "status"));
+    return status.isPresent() ? !status.get().equals("in-progress") : isAt(api, target);
+  }
+
+  private static boolean isAt(DataApi api, Engine target) throws IOException, InterruptedException {
+    return new LiveEngines(api)
+        .atPathOf(target)
+        .filter(now -> now.uuid().equals(target.uuid()))
+        .isPresent();
+  }
+}

@@ -1,0 +1,97 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The versions of a KV v2 secret that the live cluster still has. */
+final class SecretVersions {
+  /** Snapshots round their time to whole seconds. */
+  private static final Duration ROUNDING = Duration.ofMillis(500);
+
+  private final long current;
+  private final JsonObject versions;
+
+  /**
+   * @param metadata the secret's {@code metadata}, or empty if it has none
+   */
+  SecretVersions(Optional<JsonObject> metadata) {
+    current = metadata.map(all -> all.get("current_version").getAsLong()).orElse(0L);
+    versions = metadata.map(all -> all.getAsJsonObject("versions")).orElseGet(JsonObject::new);
+  }
+
+  long current() {
+    return current;
+  }
+
+  int count() {
+    return versions.size();
+  }
+
+  /** Returns the newest version at {@code time}, or nothing if rounding makes it ambiguous. */
+  Optional<Long> newestAt(Instant time) {
+    List<Long> certain = writtenBefore(time.minus(ROUNDING));
+    return certain.isEmpty() || !certain.equals(writtenBefore(time.plus(ROUNDING)))
+        ? Optional.empty()
+        : Optional.of(certain.getLast());
+  }
+
+  /** Returns whether the version certainly existed at {@code time}. */
+  boolean existedAt(long version, Instant time) {
+    return writtenBefore(time.minus(ROUNDING)).contains(version);
+  }
+
+  /**
+   * Returns whether the version was written at exactly this time. Versions of other clusters and
+   * engines have the same numbers, but not the same times.
+   */
+  boolean contains(long version, Instant written) {
+    return versions.has(Long.toString(version)) && createdTime(version).equals(written);
+  }
+
+  List<Long> destroyedBefore(long version) {
+    return versions.keySet().stream()
+        .map(Long::valueOf)
+        .filter(number -> number < version && isDestroyed(number))
+        .sorted()
+        .toList();
+  }
+
+  boolean isReadable(long version) {
+    return !isDestroyed(version) && !isDeleted(version);
+  }
+
+  boolean isDestroyed(long version) {
+    return field(version, "destroyed").equals("true");
+  }
+
+  /** Returns whether the version is deleted, but not destroyed. */
+  boolean isDeleted(long version) {
+    return deletionTime(version).filter(Instant.now()::isAfter).isPresent();
+  }
+
+  /** Returns when the version was deleted, or will be. */
+  Optional<Instant> deletionTime(long version) {
+    return Optional.of(field(version, "deletion_time"))
+        .filter(time -> !time.isEmpty())
+        .map(Instant::parse);
+  }
+
+  private List<Long> writtenBefore(Instant time) {
+    return versions.keySet().stream()
+        .map(Long::valueOf)
+        .filter(version -> createdTime(version).isBefore(time))
+        .sorted()
+        .toList();
+  }
+
+  private Instant createdTime(long version) {
+    return Instant.parse(field(version, "created_time"));
+  }
+
+  private String field(long version, String name) {
+    return versions.getAsJsonObject(Long.toString(version)).get(name).getAsString();
+  }
+}

@@ -1,0 +1,39 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+
+/** OpenBao's workflows. */
+public record Workflows(LiveEngine system, Products products) {
+  public static final String FOLDER = "workflows/manage/";
+
+  private static final String VERSION = "version";
+
+  /** The API has the stored fields, and replaces them all. */
+  public LiveComparison compare(String target, JsonObject stored)
+      throws IOException, InterruptedException {
+    if (!products.toOpenBao()) {
+      return LiveComparison.of(Difference.because("Only OpenBao has workflows."));
+    }
+    Optional<JsonObject> live = system.read(target);
+    JsonObject wanted = stored.deepCopy();
+    wanted.remove(VERSION);
+    JsonObject body = wanted.deepCopy();
+    // OpenBao refuses the write if the workflow has another version now. -1 means that there is
+    // none.
+    body.addProperty("cas", live.flatMap(now -> Json.wholeNumber(now, VERSION)).orElse(-1L));
+    LiveComparison comparison =
+        new JsonItem(wanted, Fields.ofApi().ignores("path " + VERSION))
+            .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
+    return live.isEmpty() && Json.flag(wanted, "allow_unauthenticated").orElse(false)
+        ? comparison.with(Difference.of(State.MISSING, List.of("it may run without a login")))
+        : comparison;
+  }
+}

@@ -1,0 +1,89 @@
+package vaultsnapshot.recovery.write.pause;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+
+/**
+ * An item whose records come back during the pause.
+ *
+ * @param path as the user types it
+ * @param engine as it is now
+ * @param name its main record's name below the engine
+ * @param login the user's name or the role ID, which Vault locks out after failed logins
+ * @param hasOldCredentials whether other systems may no longer accept its password
+ * @param identities the entity or group itself, and the others that change with it
+ */
+public record MergedItem(
+    String path,
+    Engine engine,
+    String name,
+    Optional<Secret> login,
+    boolean hasOldCredentials,
+    List<RecordChange> records,
+    List<IdentityChange> identities) {
+
+  /**
+   * The standbys of OpenBao read roles and users each time, but keep all settings in memory. They
+   * read an identity again when it is written, but a removed one can't be written.
+   */
+  public boolean isCachedByStandbys() {
+    if (!identities.isEmpty()) {
+      return identities.stream().anyMatch(change -> change.after().isEmpty());
+    }
+    return !engine.mount().hasUserData() || !name.matches("(?s)(roles?|static-role|user|key)/.*");
+  }
+
+  /** Returns whether it may be locked or have an old password after the restore. */
+  public boolean needsActivation() {
+    return login.isPresent() || needsRotation();
+  }
+
+  private boolean needsRotation() {
+    return hasOldCredentials && name.startsWith("static-role/");
+  }
+
+  /**
+   * Does what the restore alone doesn't. Returns what doesn't work yet, and what to do about it.
+   */
+  List<String> activate(DataApi api) throws InterruptedException {
+    Mount mount = engine.mount();
+    String last = name.substring(name.indexOf('/') + 1);
+    try {
+      // Vault 1.12 and earlier have no lockouts.
+      if (login.isPresent() && api.read("sys/locked-users").isPresent()) {
+        JsonObject secret = Json.of("login", login.get().value());
+        api.write(
+            "sys/locked-users/%s/unlock/%s".formatted(engine.accessor(), login.get().value()),
+            secret,
+            secret);
+      }
+    } catch (VaultException failure) {
+      return List.of(
+          "%s is back, but couldn't be unlocked: %s".formatted(path, failure.getMessage()));
+    }
+    if (needsRotation()) {
+      return RestoredMount.rotate(api, mount.path(), last).stream().toList();
+    }
+    if (mount.type().equals("pki") && name.startsWith("config/issuer/")) {
+      return RestoredMount.buildRevocationLists(api, mount.path()).stream().toList();
+    }
+    return hasOldCredentials && mount.type().equals("database") && name.startsWith("config/")
+        ? RestoredMount.connect(api, mount.path(), last).stream().toList()
+        : List.of();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return path;
+  }
+}

@@ -1,0 +1,109 @@
+package vaultsnapshot.recovery.write.pause;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+
+/**
+ * What works after the restore of a pause.
+ *
+ * @param problems what doesn't work yet and what to do about it, by the path of each mount and
+ *     item. The list of one that works is empty
+ * @param unread the items that couldn't be read back. That is no failure
+ * @param standbys the nodes that need the user's attention
+ */
+public record PauseCheck(
+    Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
+  /**
+   * Does what the restore alone doesn't, such as unlocking users, and asks for each item, mount and
+   * node.
+   *
+   * @param show returns a complete path as the user types it
+   */
+  public static PauseCheck after(
+      VaultSession before, PausePlan plan, ItemReadBack readBack, UnaryOperator<String> show)
+      throws IOException, InterruptedException {
+    VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
+    Map<String, List<String>> problems = new LinkedHashMap<>();
+    Set<Standbys.Expected> expected = new LinkedHashSet<>();
+    // Users are unlocked first. A new mount can make a standby of OpenBao load everything again,
+    // and then it keeps the lockouts that it finds.
+    for (MergedItem item : plan.items()) {
+      problems.put(item.path(), item.activate(cluster.data(item.engine().namespace())));
+      expected.add(Standbys.Expected.of(item.engine()));
+    }
+    // A standby must first learn that the old path is free.
+    for (Engine engine : plan.merge().movedAside()) {
+      List<String> found = RestoredMount.announce(cluster.data(engine.namespace()), engine.mount());
+      if (!found.isEmpty()) {
+        problems.put(show.apply(engine.fullPath()), found);
+      }
+      expected.add(Standbys.Expected.of(engine));
+    }
+    for (Engine engine : plan.mounts()) {
+      problems.put(
+          show.apply(engine.fullPath()),
+          RestoredMount.activate(cluster.data(engine.namespace()), engine.mount()));
+      expected.add(Standbys.Expected.of(engine));
+    }
+
+    ItemReadBack.Result read = readBack.finish(cluster);
+    for (ExpectedItem item : plan.expected()) {
+      String owner = item.isInWholeEngine() ? show.apply(item.owner()) : item.owner();
+      Optional.ofNullable(read.problems().get(item))
+          // An earlier problem, such as a missing plugin, is the more likely cause.
+          .filter(_ -> problems.getOrDefault(owner, List.of()).isEmpty())
+          .ifPresent(problem -> problems.put(owner, List.of(problem)));
+    }
+    if (plan.hasReadingStandbys()) {
+      expected.addAll(announceIdentities(cluster, plan.items()));
+    }
+    return new PauseCheck(
+        problems,
+        read.unread(),
+        new Standbys(cluster, plan.target(), Polling.REAL_TIME).check(List.copyOf(expected)));
+  }
+
+  /** The standbys of OpenBao read an entity or group again only when it is written. */
+  private static List<Standbys.Expected> announceIdentities(
+      VaultSession cluster, List<MergedItem> items) throws IOException, InterruptedException {
+    List<Standbys.Expected> expected = new ArrayList<>();
+    for (boolean entities : List.of(true, false)) {
+      for (MergedItem item : items) {
+        for (IdentityChange change : item.identities()) {
+          Optional<Identity> identity =
+              change.after().filter(after -> after.isEntity() == entities);
+          if (identity.isPresent()) {
+            String path = item.engine().mount().path() + identity.get().idPath();
+            JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
+            // If this fails, the check of the standbys names them.
+            Task.unlessRefused(
+                () -> cluster.data(item.engine().namespace()).write(path, unchanged));
+            expected.add(new Standbys.Expected(item.engine().namespace(), path, "id", change.id()));
+          }
+        }
+      }
+    }
+    return expected;
+  }
+
+  public boolean isGood() {
+    return problems.values().stream().allMatch(List::isEmpty)
+        && standbys.stream().noneMatch(Standbys.Problem::answers);
+  }
+}

@@ -1,0 +1,73 @@
+package vaultsnapshot.recovery.write.pause;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+
+/**
+ * What comes back while the clients are paused.
+ *
+ * @param engines the engines and login methods that come back as a whole
+ * @param leftOut the keys of those of their records that don't come back
+ * @param movedAside the new paths of the present engines that give way to these, by their UUIDs
+ * @param items the single items
+ * @param alongside changes of further records. An item's own change of the same record wins
+ */
+public record PauseContent(
+    List<Engine> engines,
+    Set<String> leftOut,
+    Map<String, String> movedAside,
+    List<MergedItem> items,
+    List<RecordChange> alongside) {
+
+  public static final PauseContent NOTHING =
+      new PauseContent(List.of(), Set.of(), Map.of(), List.of(), List.of());
+
+  public static PauseContent of(MergedItem item, List<RecordChange> alongside) {
+    return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), alongside);
+  }
+
+  /** Returns all that several parts contain. */
+  public static PauseContent join(List<PauseContent> parts) {
+    Map<String, String> movedAside = new HashMap<>();
+    parts.forEach(part -> movedAside.putAll(part.movedAside));
+    return new PauseContent(
+        parts.stream().flatMap(part -> part.engines.stream()).toList(),
+        parts.stream().flatMap(part -> part.leftOut.stream()).collect(Collectors.toSet()),
+        movedAside,
+        parts.stream().flatMap(part -> part.items.stream()).toList(),
+        parts.stream().flatMap(part -> part.alongside.stream()).toList());
+  }
+
+  public boolean isEmpty() {
+    return engines.isEmpty() && items.isEmpty();
+  }
+
+  /** Returns what the merged snapshot gets. */
+  SnapshotMerge.Changes changes() {
+    return new SnapshotMerge.Changes(engines, leftOut, movedAside, records(), identities());
+  }
+
+  List<RecordChange> records() {
+    return Stream.concat(
+            alongside.stream(), items.stream().flatMap(item -> item.records().stream()))
+        .toList();
+  }
+
+  public List<IdentityChange> identities() {
+    return items.stream().flatMap(item -> item.identities().stream()).toList();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "content of a pause";
+  }
+}

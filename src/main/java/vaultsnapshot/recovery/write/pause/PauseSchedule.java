@@ -1,0 +1,159 @@
+package vaultsnapshot.recovery.write.pause;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.cluster.MetricsInterval;
+import vaultsnapshot.recovery.cluster.ServerClock;
+import vaultsnapshot.recovery.cluster.WriteCounters;
+
+/**
+ * When a pause begins and how long it lasts, from what the cluster will write by itself. All times
+ * are those of the server's clock.
+ *
+ * @param downloadTime how long the cluster needed to send the plan's snapshot
+ * @param countersProblem why the counters are unusable. Only a busy cluster's are checked
+ * @param mayLoseWrites whether the last attempt goes on although the cluster has written
+ */
+public record PauseSchedule(
+    Instant plannedAt,
+    Duration downloadTime,
+    Expiries expiries,
+    List<Rotation> rotations,
+    Optional<WriteCounters.Problem> countersProblem,
+    boolean mayLoseWrites) {
+  /** The pause begins this long before the first interval that it counts. */
+  static final Duration LEAD = Duration.ofSeconds(1);
+
+  private static final int ATTEMPTS = 3;
+
+  /** Even a node with little data needs this long for a restore. */
+  private static final Duration RELOAD_TIME = Duration.ofSeconds(5);
+
+  /** The rest of a pause, in times of one download. {@code bench/pause} checks both numbers. */
+  private static final int DOWNLOADS_PER_PAUSE = 2;
+
+  /** The time in which a user reads the plan. */
+  private static final Duration SOON = Duration.ofMinutes(1);
+
+  /** How long the command waits for a better moment, beyond the length of the pause. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  static PauseSchedule of(PresentCluster cluster, Polling time)
+      throws IOException, InterruptedException {
+    Expiries expiries = Expiries.of(cluster.snapshot());
+    List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.engines());
+    Polling serverTime = ServerClock.rough(cluster.session(), time);
+    Instant now = serverTime.clock().instant();
+    Duration download = cluster.downloadTime();
+    PauseSchedule unchecked =
+        new PauseSchedule(now, download, expiries, rotations, Optional.empty(), false);
+    if (!unchecked.isBusy()) {
+      return unchecked;
+    }
+    Optional<WriteCounters.Problem> problem = WriteCounters.check(cluster.session(), serverTime);
+    return new PauseSchedule(now, download, expiries, rotations, problem, false);
+  }
+
+  PauseSchedule allowingLostWrites() {
+    return new PauseSchedule(plannedAt, downloadTime, expiries, rotations, countersProblem, true);
+  }
+
+  /** Returns whether tokens or leases expire so soon that the pause may meet one. */
+  public boolean isBusy() {
+    return expiries.hasAny(plannedAt, plannedAt.plus(SOON).plus(quietTime()));
+  }
+
+  /** Returns the static roles whose rotation neither the snapshot nor the counters would show. */
+  public List<String> unknownRotations() {
+    return rotations.stream().filter(each -> each.due().isEmpty()).map(Rotation::path).toList();
+  }
+
+  /** Returns whether an expiry can be told from other writes. */
+  public boolean canCount() {
+    return countersProblem.isEmpty() && unknownRotations().isEmpty();
+  }
+
+  /** Returns whether the expiries would make each attempt fail. */
+  public boolean isHopeless() {
+    return isBusy() && !canCount() && gap(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
+  }
+
+  /** Returns whether static roles rotate so often that no pause fits between them. */
+  public boolean meetsRotation() {
+    Instant confirmed = plannedAt.plus(SOON);
+    return gap(rotationTimes(confirmed), timeWithoutRotation(), confirmed).isEmpty();
+  }
+
+  public int attempts() {
+    return isHopeless() ? 1 : ATTEMPTS;
+  }
+
+  /**
+   * Returns whether an attempt uses the counters. That takes longer, so in a quiet cluster only the
+   * last one does, in case the snapshot didn't show why the cluster writes.
+   */
+  boolean counts(int attempt, Instant start) {
+    boolean expectsExpiry = isBusy() || expiries.hasAny(start, start.plus(quietTime()));
+    return canCount() && (expectsExpiry || attempt == attempts());
+  }
+
+  /** Returns the first good moment for the pause, or {@code now} if there is none soon. */
+  Instant start(Instant now) {
+    Optional<Instant> withoutRotation = gap(rotationTimes(now), timeWithoutRotation(), now);
+    if (canCount()) {
+      return withoutRotation.orElse(now);
+    }
+    return gap(Stream.concat(rotationTimes(now), expiries.busyTimes()), quietTime(), now)
+        .or(() -> withoutRotation)
+        .orElse(now);
+  }
+
+  /** Estimates how long the clients will get errors if the first attempt succeeds. */
+  public Duration expectedLength() {
+    Duration length = RELOAD_TIME.plus(transferTime());
+    return isBusy() && canCount() ? length.plus(LEAD).plus(MetricsInterval.LENGTH) : length;
+  }
+
+  /** Estimates that time for all attempts. One that counts waits for two intervals to end. */
+  public Duration longestLength() {
+    Duration length = expectedLength();
+    for (int attempt = 2; attempt <= attempts(); attempt++) {
+      length = length.plus(transferTime());
+      if (counts(attempt, plannedAt)) {
+        length = length.plus(MetricsInterval.LENGTH.multipliedBy(2));
+      }
+    }
+    return length;
+  }
+
+  /** The pause takes a snapshot as the plan did, and then moves the same data several times. */
+  private Duration transferTime() {
+    return downloadTime.multipliedBy(DOWNLOADS_PER_PAUSE);
+  }
+
+  /** The time from the start of the pause until the restore, in which a write would be lost. */
+  private Duration quietTime() {
+    return transferTime().plusSeconds(2);
+  }
+
+  /** With the counters, the start waits for an interval too. */
+  private Duration timeWithoutRotation() {
+    return isBusy() && canCount()
+        ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
+        : quietTime();
+  }
+
+  private Stream<BusyTime> rotationTimes(Instant now) {
+    Instant end = now.plus(PATIENCE).plus(timeWithoutRotation().multipliedBy(2));
+    return rotations.stream().flatMap(rotation -> rotation.busyTimesUntil(end));
+  }
+
+  private static Optional<Instant> gap(Stream<BusyTime> busyTimes, Duration length, Instant now) {
+    return BusyTime.firstGap(busyTimes, length, now, now.plus(PATIENCE).plus(length));
+  }
+}

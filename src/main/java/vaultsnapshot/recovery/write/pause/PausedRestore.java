@@ -1,0 +1,262 @@
+package vaultsnapshot.recovery.write.pause;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.archive.UnpackedArchive;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.MetricsInterval;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.cluster.RunningRequests;
+import vaultsnapshot.recovery.cluster.ServerClock;
+import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.restore.Restore;
+import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+
+/**
+ * Pauses the clients, takes a snapshot, adds lost data to it, and restores it.
+ *
+ * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
+ * Vault ignores a snapshot without the checksums at its end. So the end is only sent if no request
+ * is running, and the cluster has written nothing but expiries. See {@link LastLook}.
+ */
+public final class PausedRestore {
+  /** A node that has received a whole snapshot stops answering its clients in this time. */
+  private static final Duration RESTORE_START = Duration.ofSeconds(5);
+
+  /** The time for checking and lowering one of the cluster's own limits. */
+  private static final Duration LIMIT_TIME = Duration.ofMillis(50);
+
+  private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
+
+  /**
+   * After Ctrl-C, the process ends in 25 s, and must say before that whether clients are paused.
+   */
+  private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
+
+  private final VaultSession beforePause;
+
+  /** Never waits for a rate limit, which would be the pause itself. */
+  private final VaultSession cluster;
+
+  private final PausePlan plan;
+  private final PauseListener listener;
+  private final Polling time;
+  private Effect effect = Effect.UNCHANGED;
+
+  /** The last look at the cluster. Volatile, because the HTTP client has a thread of its own. */
+  private volatile Activity activity = Activity.NONE;
+
+  /**
+   * What the user chooses.
+   *
+   * @param user who runs the command, for others who find the pause
+   * @param backup an existing file, which gets the data from just before the restore
+   */
+  public record Options(String user, Path backup, Path temporaryFolder) {}
+
+  public PausedRestore(VaultSession cluster, PausePlan plan, PauseListener listener, Polling time) {
+    this.beforePause = cluster;
+    // The pause itself sets the quota that refuses requests, so waiting for it would be in vain.
+    this.cluster = cluster.with(RateLimitWait.none());
+    this.plan = plan;
+    this.listener = listener;
+    this.time = time;
+  }
+
+  /** Does what the plan says. The pause ends in each case in which a node can be reached. */
+  public PauseResult run(Options options) {
+    Polling serverTime;
+    try {
+      serverTime = awaitStart();
+    } catch (IOException | InterruptedException failure) {
+      return new PauseResult(
+          effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, Activity.NONE);
+    }
+    Instant since = time.clock().instant();
+    ClientPause pause =
+        ClientPause.of(
+            plan.cluster().limits(),
+            "%s (token '%s')".formatted(options.user(), plan.cluster().tokenName()),
+            since);
+    Runnable tick = () -> listener.pausedFor(Duration.between(since, time.clock().instant()));
+    Polling polling =
+        new Polling(
+            serverTime.clock(),
+            duration -> {
+              tick.run();
+              time.pause().pause(duration);
+            });
+    Optional<Exception> failure = Optional.empty();
+    try {
+      listener.reached(Stage.PAUSING);
+      // The cluster's own rate limits can refuse the first request. Afterwards, its paths are
+      // exempt.
+      pause.begin(beforePause.data("").within(ANSWER_LIMIT));
+      sendUntilQuiet(pause, options, polling, tick);
+    } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
+      failure = Optional.of(new InterruptedException());
+    } catch (IOException | InterruptedException | RuntimeException first) {
+      failure = Optional.of(first);
+    }
+    PauseState end = endPause(pause, failure, polling);
+    Duration length = Duration.between(since, time.clock().instant());
+    return new PauseResult(effect, failure, end, length, activity);
+  }
+
+  /** Waits for a good moment, while the clients still work. Returns the server's clock. */
+  private Polling awaitStart() throws IOException, InterruptedException {
+    checkCluster();
+    Polling serverTime = ServerClock.rough(beforePause, time);
+    Instant now = serverTime.clock().instant();
+    Instant start = plan.schedule().start(now);
+    if (start.isAfter(now)) {
+      listener.postponed(Duration.between(now, start));
+      time.pause().pause(Duration.between(now, start));
+      checkCluster();
+    }
+    if (plan.schedule().counts(1, start)) {
+      // Counting starts with an interval, and clients shouldn't have to wait for that.
+      serverTime = ServerClock.exact(beforePause, time);
+      Duration lead =
+          PauseSchedule.LEAD.plus(LIMIT_TIME.multipliedBy(plan.cluster().limits().limits().size()));
+      time.pause().pause(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
+      requirePlannedLimits();
+    }
+    return serverTime;
+  }
+
+  /** Time has passed while the user read the plan. */
+  private void checkCluster() throws IOException, InterruptedException {
+    // Clients needn't be paused to find a request that never ends.
+    new RunningRequests(beforePause, time).awaitEnd(listener::waitsFor);
+    requirePlannedLimits();
+    ClientPause.checkToken(beforePause, plan.cluster().limits());
+  }
+
+  private void requirePlannedLimits() throws IOException, InterruptedException {
+    ClientPause.requireNone(beforePause.data(""));
+    if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
+      throw new ExplainedException(
+          "The rate limits have changed since you started. Run the command again.");
+    }
+  }
+
+  private void sendUntilQuiet(ClientPause pause, Options options, Polling serverTime, Runnable tick)
+      throws IOException, InterruptedException {
+    PauseSchedule schedule = plan.schedule();
+    for (int attempt = 1; attempt <= schedule.attempts(); attempt++) {
+      if (attempt > 1) {
+        listener.reached(Stage.REPEATING);
+      }
+      new RunningRequests(cluster, serverTime).awaitEnd(listener::waitsFor);
+      boolean despiteWrites = schedule.mayLoseWrites() && attempt == schedule.attempts();
+      // Each attempt needs a new mark, because its snapshot contains the previous one.
+      Restore restore = new Restore(cluster, plan.target(), listener::reached, serverTime);
+      try (StagedFile merged = StagedFile.createIn(options.temporaryFolder());
+          LastLook look = new LastLook(cluster, serverTime, plan.cluster().engines().all())) {
+        if (schedule.counts(attempt, serverTime.clock().instant())) {
+          look.startCounting();
+        }
+        LastLook.Baseline snapshot = takeSnapshot(options, merged, tick);
+        if (!pause.isStored(cluster.data("").within(ANSWER_LIMIT))) {
+          throw new ExplainedException("Another command has ended the pause. Run this one again.");
+        }
+        Step lastLook = () -> requireQuiet(look.since(snapshot), despiteWrites);
+        restore.apply(() -> new HeldBackEnd(merged, tick, lastLook), merged.sizeBytes(), false);
+        restore.requireActiveNode();
+        return;
+      } catch (NotQuietException refused) {
+        listener.disturbedBy(activity);
+      } finally {
+        effect = restore.effect();
+      }
+    }
+    throw new ExplainedException(
+        "The cluster kept writing during the pause, and the restore would have lost these writes. Try again at a quieter time, or add --allow-lost-writes.");
+  }
+
+  /** Writes the backup and the merged snapshot. */
+  private LastLook.Baseline takeSnapshot(Options options, StagedFile merged, Runnable tick)
+      throws IOException, InterruptedException {
+    try (StagedFile fresh = StagedFile.createIn(options.temporaryFolder())) {
+      UnpackedArchive content = cluster.within(DOWNLOAD_LIMIT).unpackTo(fresh, _ -> tick.run());
+      SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> tick.run(), () -> {}));
+      try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
+        // The clients wait for both.
+        ParallelCalls.run(calls -> {
+          calls.add(() -> writeBackup(paused, options.backup()));
+          calls.add(() -> plan.merge().writeMerged(paused, merged, merged::open));
+        });
+        return new LastLook.Baseline(
+            content.raftIndex(), Rotation.findAll(paused, plan.cluster().engines()));
+      }
+    }
+  }
+
+  private void writeBackup(OpenSnapshot paused, Path backup) throws IOException {
+    try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
+      plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
+      file.force(true);
+    }
+  }
+
+  private void requireQuiet(Activity seen, boolean despiteWrites) throws NotQuietException {
+    activity = seen;
+    if (!activity.isQuiet() && !despiteWrites) {
+      throw new NotQuietException();
+    }
+  }
+
+  /** Goes on after Ctrl-C, a lost connection and an election. */
+  private PauseState endPause(ClientPause pause, Optional<Exception> failure, Polling polling) {
+    boolean interrupted =
+        Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
+    listener.reached(interrupted ? Stage.ENDING_PAUSE_FIRST : Stage.ENDING_PAUSE);
+    Instant limit = time.clock().instant().plus(interrupted ? INTERRUPTED_LIMIT : RECONNECT_LIMIT);
+    // A restore that hasn't begun yet would undo the end of the pause.
+    Duration wait =
+        effect == Effect.UNCHANGED || effect == Effect.APPLIED ? Duration.ZERO : RESTORE_START;
+    boolean reported = false;
+    while (time.clock().instant().isBefore(limit)) {
+      try {
+        polling.pause().pause(wait);
+        ActiveNode active =
+            cluster.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
+        return PauseState.afterEnding(pause, cluster.at(active).data("").within(ANSWER_LIMIT));
+      } catch (InterruptedException again) {
+        listener.reached(Stage.ENDING_PAUSE_FIRST);
+        limit = time.clock().instant().plus(INTERRUPTED_LIMIT);
+      } catch (IOException reason) {
+        if (!reported) {
+          listener.cannotEndYet(failure, reason);
+        }
+        reported = true;
+        wait = Duration.ofSeconds(1);
+      }
+    }
+    return PauseState.UNKNOWN;
+  }
+
+  private static final class NotQuietException extends IOException {}
+}

@@ -1,0 +1,133 @@
+package vaultsnapshot.recovery.write.pause;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.MountCheck;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+
+/** Makes sure that an engine or login method works after the restore that brings it back. */
+public final class RestoredMount {
+  /** Where engines list the roles whose passwords they rotate. */
+  private static final Map<String, String> STATIC_ROLES =
+      Map.of("database", "static-roles", "ldap", "static-role", "openldap", "static-role");
+
+  private RestoredMount() {}
+
+  /**
+   * Says if the cluster no longer has a mount's plugin, because it might not start with that mount.
+   */
+  public static Optional<String> findMissingPlugin(PluginCatalog plugins, Mount mount) {
+    if (!plugins.isKnown()) {
+      return Optional.of(
+          "Your token may not list the cluster's plugins. Its policy needs: "
+              + PluginCatalog.POLICY);
+    }
+    if (mount.isBuiltIn() || plugins.has(Plugin.of(mount))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Printable.line(
+            "%s needs the plugin '%s'. Register it first."
+                .formatted(mount.path(), Plugin.of(mount).title())));
+  }
+
+  /** Returns what doesn't work yet, and what to do about it. */
+  public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
+    List<String> problems = new ArrayList<>(announce(api, mount));
+    try {
+      if (problems.isEmpty() && mount.type().equals("database")) {
+        problems.addAll(connect(api, mount.path()));
+      }
+      // Their passwords may have been rotated between the snapshot and the disabling.
+      String roles = STATIC_ROLES.get(mount.type());
+      for (String role : roles == null ? List.<String>of() : api.list(mount.path() + roles)) {
+        rotate(api, mount.path(), role).ifPresent(problems::add);
+      }
+    } catch (VaultException failure) {
+      problems.add(unchecked(mount, failure));
+    }
+    return problems;
+  }
+
+  /** Makes a mount known to the standbys, and asks whether it answers. */
+  static List<String> announce(DataApi api, Mount mount) throws InterruptedException {
+    try {
+      // Standbys of OpenBao notice a mount only when its entry is written.
+      JsonObject unchanged = Json.of("description", mount.description().get("description"));
+      api.write("sys/mounts/" + mount.path() + "tune", unchanged);
+      Optional<String> error = MountCheck.findError(api, mount.path());
+      if (error.isPresent()) {
+        return List.of(
+            "%s doesn't answer: %s. Check that each node has the plugin %s, and read the active node's log."
+                .formatted(mount.path(), error.get(), Plugin.of(mount).title()));
+      }
+      return List.of();
+    } catch (VaultException failure) {
+      return List.of(unchecked(mount, failure));
+    }
+  }
+
+  private static String unchecked(Mount mount, VaultException failure) {
+    return "%s couldn't be checked: %s. Try it yourself. With OpenBao, restart the standbys first."
+        .formatted(mount.path(), failure.getMessage());
+  }
+
+  /** Gives a static role a password that the other system accepts. */
+  static Optional<String> rotate(DataApi api, String engine, String role)
+      throws InterruptedException {
+    String path = engine + "rotate-role/" + role;
+    try {
+      api.write(path, Json.of());
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(
+          "The static role %s of %s may show an old password, because it couldn't be rotated: %s. When its connection works, run: vault write -force %s"
+              .formatted(role, engine, failure.getMessage(), api.arguments(path)));
+    }
+  }
+
+  /** An issuer's revocation list was deleted with it. */
+  static Optional<String> buildRevocationLists(DataApi api, String engine)
+      throws InterruptedException {
+    try {
+      api.read(engine + "crl/rotate");
+      return Optional.empty();
+    } catch (VaultException failure) {
+      return Optional.of(
+          "The revocation lists of %s couldn't be built: %s"
+              .formatted(engine, failure.getMessage()));
+    }
+  }
+
+  private static List<String> connect(DataApi api, String engine)
+      throws VaultException, InterruptedException {
+    List<String> problems = new ArrayList<>();
+    for (String name : api.list(engine + "config")) {
+      connect(api, engine, name).ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  /** Only the database knows whether the password in the snapshot is still valid. */
+  static Optional<String> connect(DataApi api, String engine, String name)
+      throws InterruptedException {
+    try {
+      api.write(engine + "reset/" + name, new JsonObject());
+      return Optional.empty();
+    } catch (VaultException failure) {
+      String path = engine + "config/" + name;
+      return Optional.of(
+          "%s can't connect: %s. If its password was changed since the snapshot, enter the present one: vault write %s password=-"
+              .formatted(path, failure.getMessage(), api.arguments(path)));
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package vaultsnapshot.recovery.write.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.fakes.SimulatedCluster;
+
+final class PoliciesTest {
+  @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
+
+  @Test
+  void unknownFieldIsNamed() throws Exception {
+    JsonObject stored = Json.of("Raw", "", "Version", 2, "FutureLimit", 5, "FutureDefault", false);
+    List<Item> items = new ArrayList<>();
+    new Policies(
+            new LiveEngine(vault.session().data(""), "sys/", Json.of(), true),
+            new Products(true, true),
+            Map.of("a", stored))
+        .read(items::add);
+
+    Item policy = items.getFirst();
+    assertThat(policy.comparer().compare(policy.name()).difference().lost())
+        .containsExactly("FutureLimit");
+  }
+}
