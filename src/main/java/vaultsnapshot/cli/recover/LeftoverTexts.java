@@ -12,6 +12,7 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.IdentityRemarks;
 
 /**
  * Says why a change of the accident stays, and what the user can do about it.
@@ -65,6 +66,8 @@ record LeftoverTexts(
           "it doesn't get its old alias, because an alias of %s is in the way".formatted(path);
       case CYCLE ->
           "it doesn't join %s again, because that group is its member now".formatted(path);
+      case LINK_TO_NAMESAKE -> IdentityRemarks.ofNamesake(leftover, namespace);
+      case LINKED_TO_COPY -> IdentityRemarks.ofCopy(path);
       case AUDIT_DEVICE ->
           "An audit device can stop the cluster, so enable it yourself, as it was.";
       case NAMESPACE_DELETED ->
@@ -101,7 +104,15 @@ record LeftoverTexts(
    */
   List<String> waysOut(List<Leftover> conflicts, List<FullPath> differing) {
     Set<String> ways = new LinkedHashSet<>();
-    conflicts.forEach(conflict -> ways.add(takeBack(conflict, differing)));
+    for (Leftover conflict : conflicts) {
+      ways.addAll(
+          conflict.reason() == Reason.LINK_TO_NAMESAKE
+              ? IdentityRemarks.waysOut(conflict, namespace)
+              : List.of(takeBack(conflict, differing)));
+    }
+    if (conflicts.stream().allMatch(conflict -> conflict.reason() == Reason.LINK_TO_NAMESAKE)) {
+      return List.copyOf(ways);
+    }
     FullPath path = conflicts.getFirst().item().path();
     String when =
         hasChangesBelow(path, differing)

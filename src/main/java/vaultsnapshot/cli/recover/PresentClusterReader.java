@@ -10,7 +10,10 @@ import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
@@ -28,25 +31,39 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
 
   @Override
   public PresentCluster run() throws IOException, InterruptedException {
-    if (cluster.isEmpty()) {
-      VaultSession session = access.logIn();
-      cluster =
-          Optional.of(
-              PresentCluster.read(session, TargetCluster.read(session), () -> open(session)));
-    }
-    return cluster.orElseThrow();
+    return read(true);
   }
 
   /** Like {@link #run}, but the token needn't be one that can pause the clients. */
   PresentCluster readWithAnyToken() throws IOException, InterruptedException {
-    if (cluster.isEmpty()) {
-      VaultSession session = access.logIn();
-      cluster =
-          Optional.of(
-              PresentCluster.readWithAnyToken(
-                  session, TargetCluster.read(session), () -> open(session)));
+    return read(false);
+  }
+
+  private PresentCluster read(boolean mustPause) throws IOException, InterruptedException {
+    if (cluster.isPresent()) {
+      return cluster.get();
     }
-    return cluster.orElseThrow();
+    VaultSession session = access.logIn();
+    TargetCluster target = TargetCluster.read(session);
+    RateLimits limits = RateLimits.read(session.data(""));
+    if (mustPause) {
+      ClientPause.checkToken(session, limits);
+    }
+    // A plan reads the snapshot many times, so it is unpacked, with an index.
+    CommandContext context = access.context();
+    file = Optional.of(StagedFile.createIn(context.temporaryFolder()));
+    Instant start = context.clock().instant();
+    UnpackedArchive content = PresentData.unpack(context, session, file.get());
+    raftIndex = content.raftIndex();
+    Duration downloadTime = Duration.between(start, context.clock().instant());
+    OpenSnapshot opened =
+        access
+            .input()
+            .withKeysFirst(
+                () -> PresentData.unseal(() -> content.open(_ -> {}, () -> {}), access.unsealer()));
+    cluster =
+        Optional.of(new PresentCluster(session, target, limits, new Engines(opened), downloadTime));
+    return cluster.get();
   }
 
   /** Forgets the snapshot if the cluster has written anything since. */
@@ -56,23 +73,6 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
       close();
       cluster = Optional.empty();
     }
-  }
-
-  /** A plan reads the snapshot many times, so it is unpacked, with an index. */
-  private PresentCluster.Fresh open(VaultSession session) throws IOException, InterruptedException {
-    CommandContext context = access.context();
-    StagedFile unpacked = StagedFile.createIn(context.temporaryFolder());
-    file = Optional.of(unpacked);
-    Instant start = context.clock().instant();
-    UnpackedArchive content = PresentData.unpack(context, session, unpacked);
-    raftIndex = content.raftIndex();
-    Duration downloadTime = Duration.between(start, context.clock().instant());
-    OpenSnapshot opened =
-        access
-            .input()
-            .withKeysFirst(
-                () -> PresentData.unseal(() -> content.open(_ -> {}, () -> {}), access.unsealer()));
-    return new PresentCluster.Fresh(opened, downloadTime);
   }
 
   /** Frees the disk for the snapshots of the pause. The keys stay. */

@@ -169,7 +169,9 @@ public final class RecoverCommand implements Callable<Integer> {
           "--old-credentials",
           "needs --overwrite and a typed PATH. It doesn't apply to the file of --paths");
     }
-    if (!exclusions.stream().allMatch(part -> all.stream().anyMatch(path -> path.contains(part)))) {
+    if (!exclusions.stream()
+        .allMatch(
+            part -> all.stream().anyMatch(path -> path.contains(part) || path.mayLinkTo(part)))) {
       throw new InvalidInputException(
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }

@@ -5,12 +5,10 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
@@ -28,8 +26,6 @@ import vaultsnapshot.recovery.write.compare.Difference;
 
 /** The texts for the plan and the result of {@code recover}. They show no values. */
 final class RecoverTexts {
-  /** With more characters, each remark on an item gets a line. */
-  private static final int MAX_REMARKS = 80;
 
   static final String EXACT_KEEPS_IDS =
       "To keep the old IDs, add --exact. That pauses Vault's clients, and needs an administrator's token.";
@@ -47,8 +43,11 @@ final class RecoverTexts {
         .engines()
         .forEach(engine -> missing.remove(plan.request().show(engine.fullPath())));
     StringBuilder text = new StringBuilder(engines(plan, folders));
-    text.append(missing(missing, plan.paused(), folders))
-        .append(list("Different, and will be replaced", plan.items(Action.REPLACE), plan.paused()))
+    text.append(list("Missing in Vault", missing).marking(plan.paused()).text(folders))
+        .append(
+            list("Different, and will be replaced", plan.items(Action.REPLACE))
+                .marking(plan.paused())
+                .text(folders))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
         .append(lost(plan.lostFields()))
         .append("The same: ")
@@ -221,18 +220,15 @@ final class RecoverTexts {
   }
 
   private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
-    return list("Different, and kept unless you add --overwrite", plan.items(Action.KEEP), Set.of())
-        + list("The same, but Vault will delete them", expiring, Set.of());
+    return list("Different, and kept unless you add --overwrite", plan.items(Action.KEEP))
+            .text(FolderCounts.NEVER)
+        + list("The same, but Vault will delete them", expiring).text(FolderCounts.NEVER);
   }
 
   private static String lost(Map<String, List<String>> fields) {
-    StringBuilder text =
-        new StringBuilder(fields.isEmpty() ? "" : "These parts don't come back:\n");
-    fields.forEach((path, names) ->
-        text.append("  ")
-            .append(Printable.line(path + ": " + String.join(", ", names)))
-            .append("\n"));
-    return text.toString();
+    Section section = new Section("These parts don't come back:", false);
+    fields.forEach((path, names) -> section.add(path, List.of(String.join(", ", names))));
+    return section.text(FolderCounts.NEVER);
   }
 
   private static String leftOut(RecoveryPlan plan, FolderCounts folders) {
@@ -243,63 +239,32 @@ final class RecoverTexts {
             text.append(
                 "%s comes back without %s. In the snapshot's own cluster, --whole brings back everything, while the engine is still disabled or empty.\n"
                     .formatted(Printable.line(engine), lost)));
-    if (!plan.online().uncompared().isEmpty()) {
-      text.append(
-          "Not compared, because recovering them would pause Vault's clients. If 'diff' shows a change there, type its path, or add --exact:\n");
-      plan.online()
-          .uncompared()
-          .forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
-    }
-    List<String> deleted = plan.online().alreadyDeleted();
-    if (!deleted.isEmpty()) {
-      text.append(
-          "Skipped, because they were already deleted in the snapshot. To recover one, type its path:\n");
-      FolderCounts.Summary summary = folders.summarize(deleted);
-      deleted.stream()
-          .filter(path -> !summary.replaced().contains(path))
-          .forEach(path -> text.append("  ").append(Printable.line(path)).append("\n"));
-      text.append(summary.lines());
-    }
-    return text.toString();
+    return text
+        + paths(
+                "Not compared, because recovering them would pause Vault's clients. If 'diff' shows a change there, type its path, or add --exact:",
+                plan.online().uncompared())
+            .text(FolderCounts.NEVER)
+        + paths(
+                "Skipped, because they were already deleted in the snapshot. To recover one, type its path:",
+                plan.online().alreadyDeleted())
+            .text(folders);
   }
 
-  private static String missing(
-      Map<String, Difference> items, Set<String> paused, FolderCounts folders) {
-    FolderCounts.Summary summary =
-        folders.summarize(
-            items.entrySet().stream()
-                .filter(
-                    item -> item.getValue().remarks().isEmpty() && !paused.contains(item.getKey()))
-                .map(Map.Entry::getKey)
-                .toList());
-    Map<String, Difference> single = new LinkedHashMap<>(items);
-    single.keySet().removeAll(summary.replaced());
-    return title("Missing in Vault", items) + lines(single, paused) + summary.lines();
+  private static Section list(String title, Map<String, Difference> items) {
+    Section section = new Section(title + ": " + items.size(), false);
+    // An item can differ only in what can't be written.
+    items.forEach((path, difference) ->
+        section.add(
+            path,
+            difference.remarks().isEmpty() && difference.state() == Difference.State.SAME
+                ? difference.problems()
+                : difference.remarks()));
+    return section;
   }
 
-  private static String list(String title, Map<String, Difference> items, Set<String> paused) {
-    return title(title, items) + lines(items, paused);
-  }
-
-  private static String title(String title, Map<String, Difference> items) {
-    return items.isEmpty() ? "" : title + ": " + items.size() + "\n";
-  }
-
-  private static String lines(Map<String, Difference> items, Set<String> paused) {
-    StringBuilder text = new StringBuilder();
-    items.forEach((path, difference) -> {
-      // An item can differ only in what can't be written.
-      boolean hasOnlyProblems =
-          difference.remarks().isEmpty() && difference.state() == Difference.State.SAME;
-      List<String> remarks =
-          (hasOnlyProblems ? difference.problems() : difference.remarks())
-              .stream().map(Printable::line).toList();
-      String between = String.join(", ", remarks).length() > MAX_REMARKS ? "\n    " : ", ";
-      text.append("  ")
-          .append(Printable.line(path))
-          .append(remarks.isEmpty() ? "" : ": " + String.join(between, remarks))
-          .append(paused.contains(path) ? " [pause]\n" : "\n");
-    });
-    return text.toString();
+  private static Section paths(String title, List<String> paths) {
+    Section section = new Section(title);
+    paths.forEach(path -> section.add(path, List.of()));
+    return section;
   }
 }

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +17,35 @@ final class Section {
 
   private static final int MAX_LINE = 120;
 
+  /** With more characters, each remark after a colon gets a line. */
+  private static final int MAX_REMARKS = 80;
+
   private final String title;
+  private final boolean hasColumns;
   private final Map<String, Set<String>> remarks = new TreeMap<>();
   private final Map<String, List<String>> advice = new HashMap<>();
+  private final Set<String> paused = new HashSet<>();
 
   Section(String title) {
+    this(title, true);
+  }
+
+  /**
+   * @param hasColumns whether the remarks stand in a column, or else after a colon
+   */
+  Section(String title, boolean hasColumns) {
     this.title = title;
+    this.hasColumns = hasColumns;
   }
 
   Section add(String path, Collection<String> more) {
     remarks.computeIfAbsent(path, _ -> new LinkedHashSet<>()).addAll(more);
+    return this;
+  }
+
+  /** Marks those of its paths that are written in the pause. */
+  Section marking(Set<String> inPause) {
+    paused.addAll(inPause);
     return this;
   }
 
@@ -46,7 +66,9 @@ final class Section {
   String text(FolderCounts folders) {
     FolderCounts.Summary summary =
         folders.summarize(
-            remarks.keySet().stream().filter(path -> remarksOf(path).isEmpty()).toList());
+            remarks.keySet().stream()
+                .filter(path -> remarksOf(path).isEmpty() && !paused.contains(path))
+                .toList());
     int width =
         remarks.keySet().stream()
             .filter(path -> !remarksOf(path).isEmpty())
@@ -57,7 +79,7 @@ final class Section {
     StringBuilder text = new StringBuilder(remarks.isEmpty() ? "" : title + "\n");
     for (String path : remarks.keySet()) {
       if (!summary.replaced().contains(path)) {
-        text.append(line(path, width)).append('\n');
+        text.append(line(path, width)).append(paused.contains(path) ? " [pause]\n" : "\n");
         advice
             .getOrDefault(path, List.of())
             .forEach(line -> text.append("      ").append(Printable.line(line)).append('\n'));
@@ -71,6 +93,11 @@ final class Section {
     List<String> safe = remarksOf(path).stream().map(Printable::line).toList();
     if (safe.isEmpty()) {
       return start;
+    }
+    if (!hasColumns) {
+      return start
+          + ": "
+          + String.join(String.join(", ", safe).length() > MAX_REMARKS ? "\n    " : ", ", safe);
     }
     String line =
         start + " ".repeat(Math.max(0, width - path.length()) + 2) + String.join("; ", safe);

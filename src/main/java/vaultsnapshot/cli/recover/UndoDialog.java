@@ -66,11 +66,11 @@ record UndoDialog(
       UndoPlan plan =
           new UndoPlanner(accident.first(), cluster, accident.with(cluster), choice)
               .plan()
-              .plus(accident.findLastingDamage(cluster.engines(), choice));
+              .plus(accident.findLastingDamage(cluster, choice));
       Optional<PausePlan> paused =
           plan.pause().isEmpty() || !plan.obstacles().isEmpty()
               ? Optional.empty()
-              : Optional.of(PausePlan.of(cluster.readyToPause(), from, plan.pause()));
+              : Optional.of(PausePlan.of(cluster, from, plan.pause()));
       UndoTexts texts = textsFor(span.get(), start);
       List<FullPath> differing = differingPaths(plan.leftovers(), accident, cluster.snapshot());
       reader.deleteData();

@@ -82,7 +82,7 @@ final class AliasMerge {
 
   void run() {
     to.values().stream()
-        .filter(added -> !from.containsKey(added.id()))
+        .filter(added -> draft.reach.overwrites() && !from.containsKey(added.id()))
         .forEach(this::revertAddition);
     from.values().stream().filter(old -> !old.isSame(to.get(old.id()))).forEach(this::revertChange);
     dropBlocked();
@@ -92,7 +92,10 @@ final class AliasMerge {
   /** An entity or group that the accident has added stays, with its aliases. */
   private void revertAddition(Owned added) {
     Owned present = now.get(added.id());
-    if (present == null || draft.from.get(added.owner().id()).isEmpty() || !wants(added)) {
+    if (present == null
+        || draft.from.get(added.owner().id()).isEmpty()
+        || !wants(added)
+        || replacesDeadAlias(added)) {
       return;
     }
     if (isMethodExcluded(added)) {
@@ -104,13 +107,21 @@ final class AliasMerge {
     }
   }
 
+  /** Its login method has taken the place of one that is gone, so its user needs it. */
+  private boolean replacesDeadAlias(Owned added) {
+    Identity owner = draft.from.get(added.owner().id()).orElseThrow();
+    return owner.aliases().stream()
+        .filter(old -> old.name().equals(added.alias().name()))
+        .anyMatch(old -> !hasMethodAfterwards(new Owned(owner, old)));
+  }
+
   private void revertChange(Owned old) {
     Owned after = to.get(old.id());
     Owned present = now.get(old.id());
     String owner = old.owner().id();
     if (old.isSame(present)
         || !isChosen(old, after)
-        || (present == null && isRepairedByHand(old))) {
+        || ((present == null || !present.isSame(after)) && isRepairedByHand(old))) {
       return;
     }
     if (draft.get(owner).isEmpty()) {
@@ -123,6 +134,8 @@ final class AliasMerge {
         ? (present != null || hasDeletedSuccessor(old))
         : !after.isSame(present)) {
       draft.leave(owner, Reason.EDITED_AGAIN, List.of("aliases"));
+    } else if (present != null && !draft.reach.overwrites()) {
+      draft.leave(owner, Reason.ALIAS_TAKEN, List.of(draft.presentPathOf(present.owner().id())));
     } else if (present != null && choice.excludes(draft.refOf(present.owner().id()))) {
       draft.leave(owner, Reason.LINK_LEFT_OUT, List.of(draft.presentPathOf(present.owner().id())));
     } else {
@@ -157,6 +170,15 @@ final class AliasMerge {
 
   /** An alias that the accident has moved belongs to both owners. */
   private boolean isChosen(Owned old, @Nullable Owned after) {
+    if (!draft.reach.overwrites()) {
+      // A local alias is an item of its own, so it can be missing by itself.
+      return wants(old)
+          && (draft.wasDeleted(old.owner().id())
+              ? draft.get(old.owner().id()).isPresent()
+              : old.alias().isLocal()
+                  && after == null
+                  && refsOf(old).skip(1).anyMatch(choice::wants));
+    }
     boolean isImplied =
         methodOf(old)
             .filter(method -> states.to.engine(method.uuid()).isEmpty())
@@ -249,7 +271,8 @@ final class AliasMerge {
       return true;
     }
     boolean hasNewOwner = draft.from.get(owner).isEmpty();
-    return !from.containsKey(rival.id())
+    return draft.reach.overwrites()
+        && !from.containsKey(rival.id())
         && rival.isSame(to.get(rival.id()))
         && !(hasNewOwner
             && (Identity.isGenerated(rival.owner().name())

@@ -48,6 +48,11 @@ public final class CaRecords {
         .map(text -> item.source().folder() + text.strip());
   }
 
+  /** Returns whether both are the same issuer or key, under any IDs. */
+  public static boolean haveSameMaterial(StoredItem one, StoredItem other) {
+    return materialOf(one).isPresent() && materialOf(one).equals(materialOf(other));
+  }
+
   /**
    * Returns the old items without which an issuer doesn't work as it did: its key, and the settings
    * that make both the default where the engine has none.

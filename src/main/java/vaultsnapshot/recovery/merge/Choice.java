@@ -25,8 +25,6 @@ public record Choice(
     Set<FullPath> excluded,
     Set<FullPath> oldCredentials,
     Set<String> refused) {
-  public static final Choice EVERYTHING =
-      new Choice("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
 
   /** Returns the same choice without some items. */
   public Choice refusing(Set<String> ids) {

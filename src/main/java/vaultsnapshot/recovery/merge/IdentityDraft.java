@@ -20,6 +20,13 @@ final class IdentityDraft {
   final IdentityStore from;
   final IdentityStore to;
   final IdentityStore now;
+  final Reach reach;
+
+  /** The IDs of the copies that stand for their originals, by the IDs of those. */
+  private final Map<String, String> copies;
+
+  private final Set<String> copyIds;
+  private final Set<String> withFailures = new HashSet<>();
   private final MountedEngine engine;
 
   /** What differs from {@link #now}, by the IDs. An empty value means that it is removed. */
@@ -31,11 +38,29 @@ final class IdentityDraft {
   private final Set<String> withOldMfaSecrets = new HashSet<>();
   private final Set<Leftover> leftovers = new LinkedHashSet<>();
 
-  IdentityDraft(ThreeStates states, MountedEngine engine) {
+  /** The earlier states get the IDs of the copies, so that all other rules need only IDs. */
+  IdentityDraft(ThreeStates states, MountedEngine engine, Reach reach, Map<String, String> copies) {
+    UnaryOperator<Identity> asCopy =
+        each -> copies.isEmpty() ? each : each.withIds(id -> copies.getOrDefault(id, id));
     this.engine = engine;
-    this.from = states.from.identitiesIn(engine.folder());
-    this.to = states.to.identitiesIn(engine.folder());
+    this.reach = reach;
+    this.copies = copies;
+    this.copyIds = Set.copyOf(copies.values());
+    this.from = states.from.identitiesIn(engine.folder()).map(asCopy);
+    this.to = states.to.identitiesIn(engine.folder()).map(asCopy);
     this.now = states.now.identitiesIn(engine.folder());
+  }
+
+  boolean isCopy(String id) {
+    return copyIds.contains(id);
+  }
+
+  /** Returns the other one that will have the name of an original. */
+  Optional<Identity> namesakeOf(String id) {
+    Identity old = from.get(id).orElseThrow();
+    return now.namesakeOf(old)
+        .flatMap(other -> get(other.id()))
+        .filter(other -> other.nameKey().equals(old.nameKey()));
   }
 
   /** Returns it as it will be. */
@@ -105,10 +130,18 @@ final class IdentityDraft {
   }
 
   void leave(String id, Reason reason, List<String> details) {
-    leftovers.add(new Leftover(refOf(id), reason, details));
+    Leftover leftover = new Leftover(refOf(id), reason, details);
+    leftovers.add(leftover);
+    if (leftover.isFailure()) {
+      withFailures.add(id);
+    }
   }
 
-  Merge toMerge() {
+  boolean hasFailure(String id) {
+    return withFailures.contains(id);
+  }
+
+  MergedIdentities result() {
     List<Wanted> wanted = new ArrayList<>();
     changed.forEach((id, after) -> {
       Optional<Identity> before = now.get(id);
@@ -120,6 +153,7 @@ final class IdentityDraft {
             new Wanted.EntityOrGroup(item, engine, before, after, withOldMfaSecrets.contains(id)));
       }
     });
-    return new Merge(wanted, List.copyOf(leftovers));
+    return new MergedIdentities(
+        new Merge(wanted, List.copyOf(leftovers)), IdentityStore.of(all()), copies, replacedBy);
   }
 }

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.merge;
 
 import com.google.gson.JsonObject;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
  * Merges the entities and groups of a namespace. Each is known by its ID, so a namesake gets
- * nothing of the original. This class decides which ones exist, and their names, policies and
- * metadata. The links between them follow in {@link MembershipMerge} and {@link AliasMerge}.
+ * nothing of the original. Only its true {@link Copies copy} can stand for it. This class decides
+ * which ones exist, and their names, policies and metadata. The links between them follow in {@link
+ * MembershipMerge} and {@link AliasMerge}.
  */
-final class IdentityMerge {
+public final class IdentityMerge {
   private static final Fields RULES = Fields.ofApi().shows("policies");
 
   /** These count as one field, so both stay if the name must. */
@@ -34,26 +34,49 @@ final class IdentityMerge {
   }
 
   /**
-   * @param returning the UUIDs of the engines and login methods that come back
+   * Merges those of one engine {@code identity/}.
+   *
+   * @param returning the UUIDs of the login methods that come back
    */
-  static Merge ofAllNamespaces(ThreeStates states, Choice choice, Set<String> returning) {
-    List<Merge> parts = new ArrayList<>();
-    for (String folder : states.from.identities().keySet()) {
-      MountedEngine engine = states.oldEngineIn(folder).orElseThrow();
-      IdentityDraft draft = new IdentityDraft(states, engine);
-      if (states.now.hasNamespaceOf(engine)) {
-        new IdentityMerge(draft, choice).run();
-        new MembershipMerge(draft, choice).run();
-        new AliasMerge(draft, choice, states, returning).run();
-      } else {
-        draft.from.all().stream()
-            .map(Identity::id)
-            .filter(id -> choice.wants(draft.refOf(id)))
-            .forEach(id -> draft.leave(id, Reason.NAMESPACE_DELETED, List.of()));
-      }
-      parts.add(draft.toMerge());
+  public static MergedIdentities of(
+      ThreeStates states, MountedEngine engine, Choice choice, Reach reach, Set<String> returning) {
+    IdentityDraft draft =
+        new IdentityDraft(states, engine, reach, findStandingCopies(states, engine, choice, reach));
+    if (states.now.hasNamespaceOf(engine)) {
+      new IdentityMerge(draft, choice).run();
+      new MembershipMerge(draft, choice).run();
+      new AliasMerge(draft, choice, states, returning).run();
+    } else {
+      draft.from.all().stream()
+          .map(Identity::id)
+          .filter(id -> choice.wants(draft.refOf(id)))
+          .forEach(id -> draft.leave(id, Reason.NAMESPACE_DELETED, List.of()));
     }
-    return Merge.join(parts.stream());
+    return draft.result();
+  }
+
+  /** A copy stands for its original, unless that is excluded, or is to come back itself. */
+  private static Map<String, String> findStandingCopies(
+      ThreeStates states, MountedEngine engine, Choice choice, Reach reach) {
+    IdentityDraft byIds = new IdentityDraft(states, engine, reach, Map.of());
+    Set<String> methods =
+        states.now.workingEngines().stream()
+            .map(method -> method.engine().accessor())
+            .collect(Collectors.toSet());
+    Map<String, String> copies =
+        new HashMap<>(
+            Copies.find(byIds.from, byIds.now, reach, alias -> methods.contains(alias.accessor())));
+    copies
+        .entrySet()
+        .removeIf(copy -> {
+          ItemRef original = byIds.refOf(copy.getKey());
+          // If both have existed at the same time, they are two.
+          return choice.excludes(original)
+              || (byIds.wasDeleted(original.id())
+                  ? reach.replacesNamesakes() && choice.wants(original)
+                  : byIds.to.get(copy.getValue()).isPresent());
+        });
+    return copies;
   }
 
   private void run() {
@@ -62,9 +85,9 @@ final class IdentityMerge {
         continue;
       }
       Optional<Identity> after = draft.to.get(old.id());
-      if (after.isPresent()) {
+      if (after.isPresent() && draft.reach.overwrites()) {
         revertEdit(old, after.get());
-      } else if (draft.now.get(old.id()).isEmpty()) {
+      } else if (after.isEmpty() && draft.now.get(old.id()).isEmpty()) {
         revertDeletion(old);
       }
     }
@@ -130,7 +153,8 @@ final class IdentityMerge {
           .filter(then -> draft.now.get(then.id()).isEmpty())
           .map(_ -> Reason.DELETED_LATER);
     }
-    if (!successor.map(Identity::id).equals(namesake.map(Identity::id))) {
+    if (!draft.reach.replacesNamesakes()
+        || !successor.map(Identity::id).equals(namesake.map(Identity::id))) {
       return Optional.of(Reason.CREATED_AGAIN);
     }
     return namesake
@@ -159,13 +183,7 @@ final class IdentityMerge {
   }
 
   private static Set<String> linkedIds(IdentityStore store, Identity identity) {
-    return Stream.of(
-            identity.members().stream(),
-            identity.parents().stream(),
-            store.groupsNaming(identity).stream().map(Identity::id))
-        .flatMap(ids -> ids)
-        .filter(id -> store.get(id).isPresent())
-        .collect(Collectors.toSet());
+    return store.linkedTo(identity).stream().map(Identity::id).collect(Collectors.toSet());
   }
 
   /** One that keeps its present name can block the old name of the next one. */

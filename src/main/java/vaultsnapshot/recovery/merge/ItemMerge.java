@@ -20,10 +20,8 @@ final class ItemMerge {
   private final ThreeStates states;
   private final Choice choice;
 
-  /** The items that are stored by their IDs and are new since the first snapshot. */
-  private final Map<String, StoredItem> successorsThen;
-
-  private final Map<String, StoredItem> successorsNow;
+  private final Successors successorsThen;
+  private final Successors successorsNow;
 
   /** The IDs of the keys and settings without which a chosen CA doesn't work. */
   private final Set<String> implied = new HashSet<>();
@@ -31,8 +29,8 @@ final class ItemMerge {
   ItemMerge(ThreeStates states, Choice choice) {
     this.states = states;
     this.choice = choice;
-    this.successorsThen = findSuccessors(states.to);
-    this.successorsNow = findSuccessors(states.now);
+    this.successorsThen = new Successors(states.from.items(), states.to.items());
+    this.successorsNow = new Successors(states.from.items(), states.now.items());
     CaRecords cas = new CaRecords(states.from.items(), states.to.items());
     for (StoredItem old : states.from.items().values()) {
       if (states.to.item(old.id()).isEmpty() && CaRecords.isIssuer(old) && isChosen(old)) {
@@ -154,8 +152,8 @@ final class ItemMerge {
 
   /** Merges an item that the accident has deleted, and maybe created again. */
   private Merge revertDeletion(ItemRef item, Engine engine, StoredItem old) {
-    Optional<StoredItem> successor = inPlaceOf(old, states.to, successorsThen);
-    Optional<StoredItem> now = inPlaceOf(old, states.now, successorsNow);
+    Optional<StoredItem> successor = successorsThen.inPlaceOf(old);
+    Optional<StoredItem> now = successorsNow.inPlaceOf(old);
     if (now.isPresent() && old.isSameItemAs(now.get())) {
       return mergeWithNamesake(item, engine, old, now.get());
     }
@@ -169,7 +167,7 @@ final class ItemMerge {
       return Merge.leaving(item, Reason.SUCCESSOR_EDITED);
     }
     if (now.isPresent()
-        && CaRecords.materialOf(old).equals(CaRecords.materialOf(now.get()))
+        && CaRecords.haveSameMaterial(old, now.get())
         && CaRecords.isRevokedSince(old, now.get())) {
       return Merge.leaving(item, Reason.REVOKED);
     }
@@ -194,39 +192,15 @@ final class ItemMerge {
         : Merge.NOTHING.noting(item, Reason.KEPT_CREDENTIALS, lost);
   }
 
-  /** Returns the item itself, or a new one with its key or its name. */
-  private static Optional<StoredItem> inPlaceOf(
-      StoredItem old, ClusterState state, Map<String, StoredItem> successors) {
-    return state
-        .item(old.id())
-        .or(() -> CaRecords.materialOf(old).map(successors::get))
-        .or(() -> Optional.ofNullable(successors.get(nameOf(old))));
-  }
-
-  private Map<String, StoredItem> findSuccessors(ClusterState state) {
-    Map<String, StoredItem> successors = new HashMap<>();
-    for (StoredItem item : state.items().values()) {
-      if (isStoredById(item) && states.from.item(item.id()).isEmpty()) {
-        successors.put(nameOf(item), item);
-        CaRecords.materialOf(item).ifPresent(material -> successors.put(material, item));
-      }
-    }
-    return successors;
-  }
-
   /** An item that is stored by its ID could get a name that another one keeps. */
   private Merge withUniqueNames(Merge merge) {
     Map<String, StoredItem> staying = new HashMap<>(states.now.items());
     itemsOf(merge).forEach(write -> write.expected().ifPresent(item -> staying.remove(item.id())));
-    Map<String, StoredItem> holders = new HashMap<>();
-    staying.values().stream()
-        .filter(ItemMerge::isStoredById)
-        .forEach(item -> holders.put(nameOf(item), item));
-    for (Wanted.Item write :
-        itemsOf(merge).filter(each -> isStoredById(each.inEitherState())).toList()) {
-      StoredItem holder = holders.get(nameOf(write.inEitherState()));
-      if (holder != null) {
-        return withUniqueNames(replace(merge, write, Reason.NAME_TAKEN, holder.path()));
+    Successors holders = new Successors(Map.of(), staying);
+    for (Wanted.Item write : itemsOf(merge).toList()) {
+      Optional<StoredItem> holder = holders.namesakeOf(write.inEitherState());
+      if (holder.isPresent()) {
+        return withUniqueNames(replace(merge, write, Reason.NAME_TAKEN, holder.get().path()));
       }
     }
     return merge;
@@ -260,14 +234,6 @@ final class ItemMerge {
     return rulesOf(one)
         .credentials()
         .containsAll(rulesOf(one).differing(one.fields(), other.fields()));
-  }
-
-  private static boolean isStoredById(StoredItem item) {
-    return item.source().type().form().isStoredById();
-  }
-
-  private static String nameOf(StoredItem item) {
-    return item.main().orElseThrow().nameKey();
   }
 
   private static Fields rulesOf(StoredItem item) {

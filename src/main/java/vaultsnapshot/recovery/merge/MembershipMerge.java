@@ -7,10 +7,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
 /**
  * Merges which entities and groups belong to which groups, one membership at a time. A membership
@@ -25,32 +26,22 @@ final class MembershipMerge {
 
   private final Map<String, Set<String>> parents = new HashMap<>();
 
-  /**
-   * @param isNested whether the member is a group. Such a member stores the link itself, and
-   *     otherwise the group does
-   */
-  private record Membership(String group, String member, boolean isNested) {
-    String holder() {
-      return isNested ? member : group;
-    }
-
-    String other() {
-      return isNested ? group : member;
-    }
-  }
+  /** The memberships that the cluster has now, without those that the merge takes out. */
+  private final Set<Membership> staying;
 
   MembershipMerge(IdentityDraft draft, Choice choice) {
     this.draft = draft;
     this.choice = choice;
+    this.staying = Membership.allIn(draft.now);
   }
 
   void run() {
-    Set<Membership> from = membershipsIn(draft.from);
-    Set<Membership> to = membershipsIn(draft.to);
-    Set<Membership> now = membershipsIn(draft.now);
+    Set<Membership> from = Membership.allIn(draft.from);
+    Set<Membership> to = Membership.allIn(draft.to);
+    Set<Membership> now = new LinkedHashSet<>(staying);
     forgetDeletedParents();
     for (Membership link : now) {
-      if (to.contains(link) && !from.contains(link)) {
+      if (draft.reach.overwrites() && to.contains(link) && !from.contains(link)) {
         revertAddition(link);
       }
     }
@@ -95,34 +86,65 @@ final class MembershipMerge {
       leaveOut(link.holder(), link.other());
     } else {
       linksOf(link).remove(link.other());
+      staying.remove(link);
     }
   }
 
   /** Puts back a membership that the accident has removed. What comes back implies its own. */
   private void revertRemoval(Membership link) {
-    boolean isImplied = draft.wasDeleted(link.other()) && wants(link.other());
-    if (!wants(link.holder()) && !isImplied) {
+    boolean isOfHolder = isChosenAndExists(link.holder());
+    String own = isOfHolder ? link.holder() : link.other();
+    String end = isOfHolder ? link.other() : link.holder();
+    if (!isChosenAndExists(own)) {
       return;
     }
-    if (isGoneOrExcluded(link.holder()) || isGoneOrExcluded(link.other())) {
-      if (!isGoneOrExcluded(link.holder())) {
-        leaveOut(link.holder(), link.other());
-      } else if (isImplied && !isGoneOrExcluded(link.other())) {
-        leaveOut(link.other(), link.holder());
+    boolean isAsked =
+        (isOfHolder && draft.reach.overwrites()) || impliesLinks(own) || impliesLinks(end);
+    // The conflict of an original explains why it is missing.
+    Optional<Identity> namesake =
+        draft.get(end).isPresent() || excludes(end) || draft.hasFailure(end)
+            ? Optional.empty()
+            : draft.namesakeOf(end);
+    if (namesake.isPresent()) {
+      leaveToNamesake(own, link.withIds(Map.of(end, namesake.get().id())));
+    } else if (draft.get(end).isEmpty() || excludes(end)) {
+      if (isOfHolder || impliesLinks(own)) {
+        leaveOut(own, end);
       }
-    } else if (link.isNested() && isInside(link.group(), link.member())) {
+    } else if (isAsked && link.isNested() && isInside(link.group(), link.member())) {
       draft.leave(link.member(), Reason.CYCLE, List.of(draft.presentPathOf(link.group())));
-    } else {
+    } else if (isAsked) {
       linksOf(link).add(link.other());
+      if (draft.isCopy(end)) {
+        draft.leave(own, Reason.LINKED_TO_COPY, List.of(draft.presentPathOf(end)));
+      }
+    }
+  }
+
+  /** A run that was interrupted can have left a copy without its memberships. */
+  private boolean impliesLinks(String id) {
+    return wants(id) && (draft.wasDeleted(id) || (draft.isCopy(id) && draft.reach.overwrites()));
+  }
+
+  private boolean isChosenAndExists(String id) {
+    return wants(id) && draft.get(id).isPresent();
+  }
+
+  /** Only people can tell whether a namesake should have a membership. */
+  private void leaveToNamesake(String own, Membership link) {
+    if (!staying.contains(link)) {
+      String namesake = own.equals(link.group()) ? link.member() : link.group();
+      draft.leave(
+          own,
+          Reason.LINK_TO_NAMESAKE,
+          Stream.of(namesake, link.group(), link.member())
+              .map(id -> draft.pathOf(draft.get(id).orElseThrow().path()).text())
+              .toList());
     }
   }
 
   private void leaveOut(String id, String otherEnd) {
     draft.leave(id, Reason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
-  }
-
-  private boolean isGoneOrExcluded(String id) {
-    return draft.get(id).isEmpty() || excludes(id);
   }
 
   /** Returns whether a group is another one, or a member of it through any groups between. */
@@ -156,16 +178,5 @@ final class MembershipMerge {
 
   private boolean excludes(String id) {
     return choice.excludes(draft.refOf(id));
-  }
-
-  /** A group goes on naming a parent that was deleted. That is no membership. */
-  private static Set<Membership> membershipsIn(IdentityStore store) {
-    Set<Membership> links = new LinkedHashSet<>();
-    for (Identity group : store.all()) {
-      group.members().forEach(entity -> links.add(new Membership(group.id(), entity, false)));
-      group.parents().forEach(parent -> links.add(new Membership(parent, group.id(), true)));
-    }
-    links.removeIf(link -> store.get(link.other()).isEmpty());
-    return links;
   }
 }

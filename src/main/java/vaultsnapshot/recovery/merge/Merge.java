@@ -34,7 +34,11 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
             new QuotaMerge(states, choice, returning).run(),
             new ItemMerge(states, choice).run(),
             new SecretMerge(states, choice).run(),
-            IdentityMerge.ofAllNamespaces(states, choice, returning)))
+            join(
+                states.from.identities().keySet().stream()
+                    .map(folder -> states.oldEngineIn(folder).orElseThrow())
+                    .map(engine ->
+                        IdentityMerge.of(states, engine, choice, Reach.UNDO, returning).merge()))))
         .withOneLeftoverPerDeletedNamespace();
   }
 

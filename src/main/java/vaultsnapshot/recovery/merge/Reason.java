@@ -25,6 +25,11 @@ public enum Reason {
   ALIAS_TAKEN(Kind.CONFLICT),
   /** The detail is the path of the group that it can't join without containing itself. */
   CYCLE(Kind.CONFLICT),
+  /**
+   * The other end of a membership is gone, and a namesake has its name. The details are the paths
+   * of that namesake, of the group, and of the member.
+   */
+  LINK_TO_NAMESAKE(Kind.CONFLICT),
 
   AUDIT_DEVICE(Kind.IMPOSSIBLE),
   /** For the namespace itself, the detail is its path. */
@@ -48,6 +53,8 @@ public enum Reason {
   KEPT_CREDENTIALS(Kind.NOTE),
   /** The detail is the path of the link's other end, which is excluded or no longer exists. */
   LINK_LEFT_OUT(Kind.NOTE),
+  /** The detail is the path of the true copy that gets a membership of its original. */
+  LINKED_TO_COPY(Kind.NOTE),
   /** It is a KV secret that was deleted before the first snapshot. */
   ALREADY_DELETED(Kind.NOTE),
   /** The details are the numbers of a KV secret's older versions. */

@@ -34,7 +34,7 @@ final class SecretMerge {
     if (!states.isChosen(choice, engine, item)) {
       return Merge.NOTHING;
     }
-    if (old.hash().isEmpty() && to.isEmpty()) {
+    if (old.hash().isEmpty() && old.version() > 0 && to.isEmpty()) {
       // People delete secrets on purpose too.
       return states.hasComeBack(engine)
           ? Merge.NOTHING
@@ -60,7 +60,8 @@ final class SecretMerge {
   private static Merge revertDeletion(
       ItemRef item, Engine engine, SecretState old, Optional<SecretState> now) {
     if (now.isEmpty()) {
-      return Merge.writing(new Wanted.KvSecret(item, engine, now, old, true, old.settings()));
+      return Merge.writing(
+          new Wanted.KvSecret(item, engine, now, old, old.hash().isPresent(), old.settings()));
     }
     FieldMerge.Result result =
         FieldMerge.of(SecretState.FIELDS, old.fields(), Json.of(), now.get().fields(), false);

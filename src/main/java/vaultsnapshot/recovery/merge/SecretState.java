@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.Fields;
  * @param writtenAt when that version was written; empty without one
  * @param hasEnd whether Vault has deleted that version, or will by itself
  * @param destroyed the numbers of its destroyed versions
+ * @param versionCount how many versions its metadata lists
  */
 public record SecretState(
     String engine,
@@ -34,7 +35,8 @@ public record SecretState(
     long version,
     String writtenAt,
     boolean hasEnd,
-    List<String> destroyed) {
+    List<String> destroyed,
+    int versionCount) {
 
   /** Stands for the hash of a value that wasn't read, because no other state has the secret. */
   public static final Optional<String> UNREAD = Optional.of("unread");
@@ -62,7 +64,8 @@ public record SecretState(
         version,
         writtenAt,
         hasEnd,
-        destroyed);
+        destroyed,
+        versionCount);
   }
 
   JsonObject fields() {

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
@@ -15,7 +16,17 @@ public sealed interface Wanted {
   ItemRef item();
 
   /** Returns the namespace that it writes to, without a slash at its end. */
-  String namespace();
+  default String namespace() {
+    return switch (this) {
+      case WholeEngine write -> write.original().namespace();
+      case Move write -> write.expected().namespace();
+      case Settings write -> write.engine().namespace();
+      case Item write -> write.engine().namespace();
+      case KvSecret write -> write.engine().namespace();
+      case EntityOrGroup write -> write.engine().engine().namespace();
+      case Quota _ -> "";
+    };
+  }
 
   /**
    * An engine or login method comes back with its records.
@@ -25,30 +36,10 @@ public sealed interface Wanted {
    */
   record WholeEngine(
       ItemRef item, Engine original, Optional<MountedEngine> successor, boolean waitsForMove)
-      implements Wanted {
-    @Override
-    public String namespace() {
-      return original.namespace();
-    }
-
-    @Override
-    public String toString() {
-      return item.toString();
-    }
-  }
+      implements Wanted {}
 
   /** An engine or login method gets its old path. */
-  record Move(ItemRef item, Engine expected, Engine original) implements Wanted {
-    @Override
-    public String namespace() {
-      return expected.namespace();
-    }
-
-    @Override
-    public String toString() {
-      return item.toString();
-    }
-  }
+  record Move(ItemRef item, Engine expected, Engine original) implements Wanted {}
 
   /**
    * The settings of an engine, of KV v2 or of autopilot.
@@ -58,10 +49,6 @@ public sealed interface Wanted {
   record Settings(
       ItemRef item, RecordType type, Engine engine, JsonObject expected, JsonObject wanted)
       implements Wanted {
-    @Override
-    public String namespace() {
-      return engine.namespace();
-    }
 
     @Override
     public String toString() {
@@ -76,17 +63,7 @@ public sealed interface Wanted {
    */
   record Quota(
       ItemRef item, Optional<StoredItem> expected, StoredItem wanted, Optional<Engine> limited)
-      implements Wanted {
-    @Override
-    public String namespace() {
-      return "";
-    }
-
-    @Override
-    public String toString() {
-      return item.toString();
-    }
-  }
+      implements Wanted {}
 
   /**
    * A role, user, key, policy or the like.
@@ -106,16 +83,6 @@ public sealed interface Wanted {
     public StoredItem inEitherState() {
       return wanted.or(() -> expected).orElseThrow();
     }
-
-    @Override
-    public String namespace() {
-      return engine.namespace();
-    }
-
-    @Override
-    public String toString() {
-      return item.toString();
-    }
   }
 
   /**
@@ -132,10 +99,6 @@ public sealed interface Wanted {
       boolean getsOldValue,
       JsonObject settings)
       implements Wanted {
-    @Override
-    public String namespace() {
-      return engine.namespace();
-    }
 
     @Override
     public String toString() {
@@ -155,14 +118,11 @@ public sealed interface Wanted {
       Optional<Identity> wanted,
       boolean oldMfaSecrets)
       implements Wanted {
-    @Override
-    public String namespace() {
-      return engine.engine().namespace();
-    }
-
-    @Override
-    public String toString() {
-      return item.toString();
+    /**
+     * @param shownPath its path as the user types it
+     */
+    public IdentityChange asChange(String shownPath) {
+      return new IdentityChange(shownPath, engine.folder(), item.id(), expected, wanted);
     }
   }
 }

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.recover;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,12 +13,13 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.Route.PauseAlternative;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.recover.identity.IdentityPlanner;
 import vaultsnapshot.recovery.recover.online.ApiIds;
 import vaultsnapshot.recovery.recover.online.ApiKind;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
@@ -30,7 +30,6 @@ import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
-import vaultsnapshot.recovery.recover.records.PausePart;
 import vaultsnapshot.recovery.recover.records.PausePlanner;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -38,27 +37,28 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.api.LiveEngines;
-import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.api.StoredIssuers;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
-import vaultsnapshot.recovery.write.pause.RestoredMount;
 import vaultsnapshot.recovery.write.references.ClusterIds;
 import vaultsnapshot.recovery.write.references.IdOwner;
-import vaultsnapshot.recovery.write.references.ReferenceChange;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
 
 /**
- * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each step returns what it
- * has found, and none writes.
+ * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each adds to the {@link
+ * Findings}, and none writes.
  */
 final class Planner {
   private final RecoveryRequest request;
   private final Engines snapshot;
   private final LiveEngines liveEngines;
   private final Runnable onCompared;
+  private final Findings findings;
   private final PausePlanner pausePlanner;
+  private final OnlinePlanner online;
 
   Planner(
       RecoveryRequest typed, OpenSnapshot older, Task<PresentCluster> cluster, IntConsumer progress)
@@ -75,35 +75,26 @@ final class Planner {
     this.liveEngines = new LiveEngines(request.api());
     AtomicInteger compared = new AtomicInteger();
     this.onCompared = () -> progress.accept(compared.incrementAndGet());
+    this.findings = new Findings(request, onCompared);
     this.pausePlanner =
-        new PausePlanner(request, snapshot, onCompared, Planner::isWritableByApi, cluster);
+        new PausePlanner(request, snapshot, findings, Planner::isWritableByApi, cluster);
+    this.online = new OnlinePlanner(request, snapshot, liveEngines, findings);
   }
 
   RecoveryPlan plan() throws IOException, InterruptedException {
     Map<WantedPath, Route> routes = chooseRoutes();
-    PausePart needed = planWhatNeedsAPause(routes);
+    Map<WantedPath, String> absent = planWhatNeedsAPause(routes);
     // The API makes new IDs, and the pause writes old ones, so one run must not mix them.
-    boolean pauses = needed.hasWork() || request.may(Permission.EXACT);
-    PausePart pause = pauses ? planWhatAPauseMakesExact(routes, needed) : needed;
-    OnlinePlanner online =
-        new OnlinePlanner(
-            request,
-            snapshot,
-            liveEngines,
-            pause.findings(),
-            onCompared,
-            pause.compared()::contains);
-    Map<WantedPath, String> absentOnline = planOnline(routes, pause, online);
-    Findings compared = refusalsOf(routes).plus(pause.findings()).plus(online.findings());
-    requireUsedExclusions(compared);
-    Findings checked = checkRevocations(routes, checkReferences(compared, pause));
-
-    Map<WantedPath, String> absent = findAbsent(routes, needed);
-    absent.putAll(absentOnline);
+    boolean pauses = !findings.pause().isEmpty() || request.may(Permission.EXACT);
+    if (pauses) {
+      planWhatAPauseMakesExact(routes);
+    }
+    absent.putAll(planOnline(routes));
     // An empty engine can still be moved back.
-    absent.keySet().removeIf(path -> compared.decisions().containsKey(path.path()));
-    return build(
-        checked, pause, online.build(checked), SimilarPaths.suggest(absent, snapshot, request));
+    absent.keySet().removeIf(path -> findings.decisions().containsKey(path.path()));
+    requireUsedExclusions();
+    checkRevocations(routes);
+    return checkReferences(readIdentities(pauses), SimilarPaths.suggest(absent, snapshot, request));
   }
 
   /** Only the snapshot shows where a namespace ends, and so whether a path is that of an engine. */
@@ -143,44 +134,38 @@ final class Planner {
     return routes;
   }
 
-  private static Findings refusalsOf(Map<WantedPath, Route> routes) {
-    Map<String, String> reasons = new HashMap<>();
-    routes.forEach((path, route) -> {
-      if (route instanceof Route.Refused(String reason)) {
-        reasons.put(path.path(), reason);
-      }
-    });
-    return Findings.NONE.refusing(reasons);
-  }
-
-  private PausePart planWhatNeedsAPause(Map<WantedPath, Route> routes)
+  /** Returns why the snapshot has nothing at some paths that don't go through the API. */
+  private Map<WantedPath, String> planWhatNeedsAPause(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
-    PausePart whole =
-        pausePlanner.planWhole(
-            routes.values().stream()
-                .filter(Route.WholeEngine.class::isInstance)
-                .flatMap(route -> engineOf(route).stream())
-                .toList());
-    Map<WantedPath, Engine> paths = pathsOfRecords(routes, whole);
-    PausePart asTyped = pausePlanner.planRecords(paths, whole);
-    Map<WantedPath, Engine> retried = new LinkedHashMap<>();
-    paths.forEach((path, engine) -> {
-      if (!asTyped.findings().isFound(path) && !respell(path, engine).equals(path)) {
-        retried.put(respell(path, engine), engine);
-      }
-    });
-    return pausePlanner.planRecords(retried, asTyped);
-  }
-
-  private static Map<WantedPath, Engine> pathsOfRecords(
-      Map<WantedPath, Route> routes, PausePart pause) {
+    Map<WantedPath, String> absent = new LinkedHashMap<>();
     Map<WantedPath, Engine> paths = new LinkedHashMap<>();
-    routes.forEach((path, route) -> {
-      if (route instanceof Route.Records(Engine engine) && !pause.isWhole(engine)) {
-        paths.put(path, engine);
+    for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
+      switch (route.getValue()) {
+        case Route.Refused(String reason) -> findings.refuse(route.getKey().path(), reason);
+        case Route.Absent(String reason) -> absent.put(route.getKey(), reason);
+        case Route.WholeEngine(Engine engine) -> pausePlanner.planWhole(engine, false);
+        case Route.Records(Engine engine) -> paths.put(route.getKey(), engine);
+        case Route.Online _ -> {}
+      }
+    }
+    paths.values().removeIf(pausePlanner::isWhole);
+    pausePlanner.planRecords(paths);
+
+    paths.keySet().removeIf(findings::isFound);
+    Map<WantedPath, Engine> retried = new LinkedHashMap<>();
+    paths.forEach((path, engine) -> retried.put(respell(path, engine), engine));
+    retried.keySet().removeAll(paths.keySet());
+    pausePlanner.planRecords(retried);
+
+    paths.forEach((path, engine) -> {
+      if (!findings.isFound(respell(path, engine))) {
+        absent.put(
+            path,
+            "%s isn't in this snapshot. Type it as 'vault-snapshot diff' prints it, and a folder with a slash at its end."
+                .formatted(request.show(path.path())));
       }
     });
-    return paths;
+    return absent;
   }
 
   /** Earlier releases printed the records of some engines with their names in the storage. */
@@ -189,63 +174,45 @@ final class Planner {
     return WantedPath.of(engine.fullPath() + ItemTable.apiPathOf(engine.mount(), name));
   }
 
-  /** Returns why the snapshot has nothing at some paths that don't go through the API. */
-  private Map<WantedPath, String> findAbsent(Map<WantedPath, Route> routes, PausePart pause) {
-    Map<WantedPath, String> absent = new LinkedHashMap<>();
-    routes.forEach((path, route) -> {
-      if (route instanceof Route.Absent(String reason)) {
-        absent.put(path, reason);
-      }
-    });
-    pathsOfRecords(routes, pause)
-        .forEach((path, engine) -> {
-          if (!pause.findings().isFound(path) && !pause.findings().isFound(respell(path, engine))) {
-            absent.put(
-                path,
-                "%s isn't in this snapshot. Type it as 'vault-snapshot diff' prints it, and a folder with a slash at its end."
-                    .formatted(request.show(path.path())));
-          }
-        });
-    return absent;
-  }
-
-  private PausePart planWhatAPauseMakesExact(Map<WantedPath, Route> routes, PausePart needed)
+  private void planWhatAPauseMakesExact(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
-    List<Engine> engines = new ArrayList<>();
     Map<WantedPath, Engine> paths = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
-      if (route.getValue() instanceof Route.Online(Engine engine, PauseAlternative alternative)) {
-        if (alternative == PauseAlternative.WHOLE
-            || alternative == PauseAlternative.WHOLE_OR_RECORDS) {
-          engines.add(engine);
+      if (route.getValue()
+          instanceof Route.Online(Engine engine, boolean mayBeWhole, boolean mayBeRecords)) {
+        if (mayBeWhole) {
+          pausePlanner.planWholeIfDisabled(engine);
         }
-        if (alternative == PauseAlternative.RECORDS
-            || alternative == PauseAlternative.WHOLE_OR_RECORDS) {
+        if (mayBeRecords) {
           paths.put(route.getKey(), engine);
         }
       }
     }
-    PausePart withEngines = pausePlanner.planWholeIfDisabled(engines, needed);
-    paths.values().removeIf(withEngines::isWhole);
-    return pausePlanner.planWhereApiIsNotExact(paths, withEngines);
+    paths.values().removeIf(pausePlanner::isWhole);
+    pausePlanner.planWhereApiIsNotExact(paths);
   }
 
   /** Returns why the snapshot has nothing at some paths. */
-  private Map<WantedPath, String> planOnline(
-      Map<WantedPath, Route> routes, PausePart pause, OnlinePlanner online)
+  private Map<WantedPath, String> planOnline(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
     Map<WantedPath, String> absent = new LinkedHashMap<>();
     Map<String, List<WantedPath>> byEngine = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
       WantedPath path = route.getKey();
-      Optional<Engine> engine = engineOf(route.getValue()).filter(owner -> !pause.isWhole(owner));
+      Optional<Engine> engine =
+          engineOf(route.getValue()).filter(owner -> !pausePlanner.isWhole(owner));
       if (engine.isEmpty()) {
         continue;
       }
-      if (Router.isEngine(path, engine.get())
-          && !path.isCopy()
-          && engine.get().mount().hasUserData()) {
+      boolean namesEngine = Router.isEngine(path, engine.get()) && !path.isCopy();
+      if (namesEngine && engine.get().mount().hasUserData()) {
         online.planMove(engine.get());
+      }
+      // The items of the other engines that go through the API include their tuning.
+      if (namesEngine
+          && (route.getValue() instanceof Route.Records
+              || engine.get().mount().rootType().equals("identity"))) {
+        online.planTuning(engine.get());
       }
       if (route.getValue() instanceof Route.Online && !path.onlyPlace()) {
         byEngine.computeIfAbsent(engine.get().fullPath(), _ -> new ArrayList<>()).add(path);
@@ -259,7 +226,7 @@ final class Planner {
 
   private static Optional<Engine> engineOf(Route route) {
     return switch (route) {
-      case Route.Online(Engine engine, PauseAlternative _) -> Optional.of(engine);
+      case Route.Online(Engine engine, _, _) -> Optional.of(engine);
       case Route.Records(Engine engine) -> Optional.of(engine);
       case Route.WholeEngine(Engine engine) -> Optional.of(engine);
       case Route.Refused _, Route.Absent _ -> Optional.empty();
@@ -267,7 +234,7 @@ final class Planner {
   }
 
   /** After a typing error, the command would replace exactly what the user wants to keep. */
-  private void requireUsedExclusions(Findings findings) throws InvalidInputException {
+  private void requireUsedExclusions() throws InvalidInputException {
     Optional<String> unused = findings.findUnusedExclusion(request.selection());
     if (unused.isPresent()) {
       throw new InvalidInputException(
@@ -277,105 +244,112 @@ final class Planner {
     }
   }
 
-  /** A refusal can kill further references, so each one starts the check again. */
-  private Findings checkReferences(Findings planned, PausePart pause)
+  /** Entities and groups get their old IDs if the run may pause. */
+  private List<IdentityPlanner> readIdentities(boolean pauses)
+      throws IOException, InterruptedException {
+    Set<String> returning =
+        findings.pause().engines().stream().map(Engine::uuid).collect(Collectors.toSet());
+    List<IdentityPlanner> planners = new ArrayList<>();
+    for (Map.Entry<Engine, Set<String>> paths : online.wantedIdentities().entrySet()) {
+      Optional<Engines> fresh =
+          pauses ? Optional.of(pausePlanner.presentEngines()) : Optional.empty();
+      planners.add(
+          new IdentityPlanner(
+              request, snapshot, paths.getKey(), paths.getValue(), fresh, returning, onCompared));
+    }
+    return planners;
+  }
+
+  /** A refusal can kill further references, so each one starts the merge and the check again. */
+  private RecoveryPlan checkReferences(
+      List<IdentityPlanner> planners, Map<WantedPath, String> absent)
       throws IOException, InterruptedException {
     ClusterIds apiIds = new ApiIds(request.api(), liveEngines);
-    Findings findings = planned;
+    Map<String, String> refusals = new HashMap<>();
     while (true) {
-      Map<String, String> refusals = pause.findDuplicates(findings);
-      if (refusals.isEmpty()) {
-        Map<String, ReferenceChange> changes = findings.referencesOfWrites();
-        if (changes.isEmpty()) {
-          return findings;
-        }
-        ReferenceCheck.Result result =
-            ReferenceCheck.run(
-                changes,
-                pausePlanner.oldIds(),
-                pausePlanner.hasReadCluster() ? pausePlanner.presentIds() : apiIds,
-                new ReferenceCheck.Wording(request::show, IdOwner::advice));
-        if (result.refusals().isEmpty()) {
-          return findings
-              .amending(result.deadReferences(), Difference::failing)
-              .amending(result.uncheckedReferences(), Difference::losing);
-        }
-        refusals = result.refusals();
+      Findings all = findings.copy();
+      List<Wanted.EntityOrGroup> identities = new ArrayList<>();
+      for (IdentityPlanner planner : planners) {
+        identities.addAll(planner.plan(all, refusals.keySet()));
       }
-      findings = findings.refusing(refusals);
+      refusals.forEach(all::refuse);
+      ReferenceCheck.Result result =
+          ReferenceCheck.run(
+              all.referencesOfWrites(),
+              pausePlanner.ids,
+              pausePlanner.hasReadCluster() ? Optional.empty() : Optional.of(apiIds),
+              new ReferenceCheck.Wording(request::show, IdOwner::advice));
+      if (result.refusals().isEmpty()) {
+        result
+            .deadReferences()
+            .forEach((path, texts) -> all.amend(path, each -> each.failing(texts)));
+        result
+            .uncheckedReferences()
+            .forEach((path, texts) -> all.amend(path, each -> each.losing(texts)));
+        return build(all, online.build(all, identities), absent);
+      }
+      refusals.putAll(result.refusals());
     }
   }
 
-  private Findings checkRevocations(Map<WantedPath, Route> routes, Findings findings)
+  private void checkRevocations(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
-    Map<String, Engine> engines = new HashMap<>();
-    routes
-        .values()
-        .forEach(route -> engineOf(route).ifPresent(engine -> engines.put(engine.uuid(), engine)));
-    Map<String, List<String>> problems = new HashMap<>();
-    StoredIssuers.findRevoked(snapshot, engines.values(), request.selection(), liveEngines)
-        .forEach((path, signer) ->
-            problems.put(
-                path,
-                List.of(
-                    "%s has revoked this CA since the snapshot, and no revocation is lifted. Clients that check will refuse its certificates, so have a new one signed."
-                        .formatted(Printable.line(request.show(signer))))));
-    return findings.amending(problems, Difference::failing);
+    List<Engine> engines =
+        routes.values().stream().flatMap(route -> engineOf(route).stream()).distinct().toList();
+    StoredIssuers.findRevoked(
+            snapshot,
+            engines,
+            (_, issuer) -> request.selection().contains(issuer.path().text()),
+            liveEngines)
+        .forEach((issuer, signer) -> {
+          String problem =
+              "%s has revoked this CA since the snapshot, and no revocation is lifted. Clients that check will refuse its certificates, so have a new one signed."
+                  .formatted(Printable.line(request.show(signer)));
+          findings.amend(issuer.path().text(), each -> each.failing(List.of(problem)));
+        });
   }
 
-  private RecoveryPlan build(
-      Findings findings, PausePart pause, OnlinePlan online, Map<WantedPath, String> absent)
+  private RecoveryPlan build(Findings all, OnlinePlan throughApi, Map<WantedPath, String> absent)
       throws IOException, InterruptedException {
-    PauseContent content = pause.content(findings);
     Map<String, Decision> shown = new TreeMap<>();
     Set<String> paused = new TreeSet<>();
-    findings
-        .decisions()
+    all.decisions()
         .forEach((path, decision) -> {
           shown.put(request.show(path), decision);
-          if (decision.writes() && pause.compared().contains(path)) {
+          if (decision.writes() && all.isInPause(path)) {
             paused.add(request.show(path));
           }
         });
+    PauseContent pause = all.pause();
     return new RecoveryPlan(
         request,
         shown,
-        findings.same(),
+        all.same(),
         paused,
-        pause.insteadOfApi().stream().anyMatch(findings::writes),
-        online,
-        content,
-        findObstacles(findings, pause, content),
+        all.pauseReplacesApi(),
+        throughApi,
+        pause,
+        pause.isEmpty() ? Map.of() : findObstacles(all, pause),
         absent);
   }
 
-  private Map<String, String> findObstacles(
-      Findings findings, PausePart pause, PauseContent content)
+  private Map<String, String> findObstacles(Findings all, PauseContent content)
       throws IOException, InterruptedException {
-    Map<String, String> obstacles = new TreeMap<>();
-    pause.obstacles().forEach((path, reason) -> obstacles.put(request.show(path), reason));
-    if (content.isEmpty()) {
-      return obstacles;
-    }
     // A login method is moved back to its old path, or gives way to the one that had its path.
     Predicate<Engine> losesTokens =
-        method -> findings.writes(snapshot.byUuid(method.uuid()).orElse(method).fullPath());
+        method -> all.writes(snapshot.byUuid(method.uuid()).orElse(method).fullPath());
     Predicate<String> isReplaced =
-        policy ->
-            Optional.ofNullable(findings.decisions().get("sys/policies/acl/" + policy))
+        path ->
+            Optional.ofNullable(all.decisions().get(path))
                 .filter(decision -> decision.action() == Decision.Action.REPLACE)
                 .isPresent();
-    JsonObject token = request.api().in("").read("auth/token/lookup-self").orElse(Json.of());
-    new OwnToken(token, pausePlanner.presentEngines(), content.identities(), losesTokens)
-        .findDanger(isReplaced)
-        .ifPresent(danger -> obstacles.put("Your token", danger));
-    for (Engine engine : content.engines()) {
-      RestoredMount.findMissingPlugin(pausePlanner.present().target().plugins(), engine.mount())
-          .ifPresent(reason ->
-              obstacles.merge(
-                  request.show(engine.fullPath()), reason, (one, other) -> one + "\n" + other));
-    }
-    return obstacles;
+    PresentCluster cluster = pausePlanner.present();
+    return Obstacles.find(
+        cluster,
+        content,
+        request.api().namespace(),
+        new OwnToken(cluster, content.identities(), losesTokens),
+        isReplaced);
   }
 
   private final class RunningCluster implements Router.Cluster {

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +17,9 @@ import vaultsnapshot.recovery.recover.online.MissingEngine;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.write.api.IdentityWrites;
 import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -28,8 +29,6 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
  * it is still as in the plan, and checks it afterwards.
  */
 public final class Recovery {
-  /** A standby of OpenBao answers reads itself, and shows a write a moment later. */
-  private static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
 
   private final RecoveryRequest request;
   private final RecoveryPlan plan;
@@ -90,6 +89,7 @@ public final class Recovery {
               }
             });
       }
+      writeIdentities(open.keySet(), progress);
     } catch (ExplainedException outage) {
       unwritten = outage.getMessage();
     }
@@ -99,6 +99,24 @@ public final class Recovery {
         failures.putIfAbsent(path, unwritten);
       }
     }
+  }
+
+  /**
+   * @param open the planned paths that no source has written
+   */
+  private void writeIdentities(Set<String> open, IntConsumer progress)
+      throws IOException, InterruptedException {
+    List<String> paths =
+        open.stream()
+            .filter(path -> path.matches("(?s)(.+/)?identity/(entity|group|entity-alias)/.+"))
+            .toList();
+    WriteLog log =
+        new WriteLog(
+            request.api(),
+            done -> progress.accept(recovered.size() + Math.min(done, paths.size())));
+    IdentityWrites.run(request.api(), plan.online().identities(), log);
+    log.failures().forEach((path, reason) -> failures.put(request.show(path.text()), reason));
+    paths.stream().filter(path -> !failures.containsKey(path)).forEach(recovered::add);
   }
 
   private void write(String path, Task<LiveComparison> compare, Difference planned)
@@ -130,7 +148,7 @@ public final class Recovery {
       }
     } catch (ExplainedException failure) {
       failures.put(path, failure.getMessage());
-      request.stopInOutage(failure);
+      WriteLog.stopInOutage(request.api(), failure);
     }
   }
 
@@ -147,7 +165,7 @@ public final class Recovery {
     AtomicReference<Difference> last = new AtomicReference<>(Difference.MISSING);
     boolean same =
         polling.until(
-            STANDBY_DELAY,
+            IdentityWrites.STANDBY_DELAY,
             () -> {
               last.set(compare.run().difference());
               return last.get().state() == State.SAME;

@@ -78,7 +78,7 @@ public record RecoveryPlan(
   /** Returns the items that get new IDs, which a pause would avoid. */
   public Set<String> withNewIds() {
     return select(decision ->
-            decision.promisesItem()
+            decision.action() != Action.KEEP
                 && decision.difference().marks().contains(Difference.Mark.NEW_ID))
         .keySet();
   }

@@ -5,12 +5,13 @@ import vaultsnapshot.recovery.snapshot.Engine;
 /** The way by which a typed path comes back. {@link Router} chooses it once for each path. */
 sealed interface Route {
   /**
-   * Through Vault's API, while the clients go on working.
+   * Through Vault's API, while the clients go on working. The pause may take its place if another
+   * path needs one, or with {@code --exact}.
    *
-   * @param alternative what may replace the API if another path needs a pause, or with {@code
-   *     --exact}. The planners decide for each item
+   * @param mayBeWhole whether the pause then takes the whole engine, if that was disabled
+   * @param mayBeRecords whether it then takes the items that the API can't write exactly
    */
-  record Online(Engine engine, PauseAlternative alternative) implements Route {}
+  record Online(Engine engine, boolean mayBeWhole, boolean mayBeRecords) implements Route {}
 
   /** As the stored records of its items, in a pause. */
   record Records(Engine engine) implements Route {}
@@ -26,15 +27,4 @@ sealed interface Route {
    * routes find out while they read that the engine lacks a single item.
    */
   record Absent(String reason) implements Route {}
-
-  enum PauseAlternative {
-    /** The API is exact. */
-    NOTHING,
-    /** The records of the items that would get other IDs, or that the API can't write. */
-    RECORDS,
-    /** The whole engine if it was disabled. */
-    WHOLE,
-    /** The whole engine if it was disabled, and otherwise the records. */
-    WHOLE_OR_RECORDS
-  }
 }

@@ -6,7 +6,6 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.Route.PauseAlternative;
 import vaultsnapshot.recovery.recover.online.ApiKind;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -15,6 +14,7 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.write.api.StoredIssuers;
 
 /** Chooses the {@link Route} of each path. It compares no item. */
 final class Router {
@@ -70,7 +70,7 @@ final class Router {
     }
     Engine engine = owner.get();
     if (wanted.onlyPlace()) {
-      return new Route.Online(engine, PauseAlternative.NOTHING);
+      return new Route.Online(engine, false, false);
     }
     boolean isEngine = isEngine(wanted, engine);
     Optional<ApiKind> kind = ApiKind.of(engine.mount());
@@ -85,7 +85,7 @@ final class Router {
       return asWhole(wanted, engine);
     }
     if (kind.isPresent() && goesThroughApi(wanted, engine, kind.get())) {
-      return new Route.Online(engine, alternativeFor(wanted, engine, kind.get()));
+      return online(wanted, engine, kind.get());
     }
     requireOldPath(wanted);
     if (isEngine && !engine.mount().isPermanent()) {
@@ -143,23 +143,17 @@ final class Router {
     return kind.reaches(name);
   }
 
-  private PauseAlternative alternativeFor(WantedPath wanted, Engine engine, ApiKind kind) {
-    if (wanted.isCopy()) {
-      return PauseAlternative.NOTHING;
-    }
+  private Route online(WantedPath wanted, Engine engine, ApiKind kind) {
+    boolean isEngine = isEngine(wanted, engine);
     boolean mayBeWhole =
-        isEngine(wanted, engine) && !request.selection().excludesPartOf(engine.fullPath());
-    return switch (kind) {
-      case KV -> mayBeWhole ? PauseAlternative.WHOLE : PauseAlternative.NOTHING;
-      case TRANSIT, PKI ->
-          mayBeWhole ? PauseAlternative.WHOLE_OR_RECORDS : PauseAlternative.RECORDS;
-      case IDENTITY -> PauseAlternative.RECORDS;
-      // Only a folder can have settings that the API doesn't reach.
-      case SYSTEM ->
-          wanted.isFolder() || isEngine(wanted, engine)
-              ? PauseAlternative.RECORDS
-              : PauseAlternative.NOTHING;
-    };
+        isEngine
+            && !engine.mount().isPermanent()
+            && !request.selection().excludesPartOf(engine.fullPath());
+    // In sys/, only a folder can have settings that the API doesn't reach.
+    boolean mayBeRecords =
+        kind == ApiKind.SYSTEM ? wanted.isFolder() || isEngine : kind != ApiKind.KV;
+    return new Route.Online(
+        engine, mayBeWhole && !wanted.isCopy(), mayBeRecords && !wanted.isCopy());
   }
 
   private Route asWhole(WantedPath wanted, Engine engine) throws IOException, InterruptedException {

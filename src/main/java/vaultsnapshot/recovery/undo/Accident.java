@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -25,6 +26,7 @@ import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -35,6 +37,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.api.StoredIssuers;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
@@ -179,8 +183,20 @@ public final class Accident {
    * Returns what no merge can see, and no write can change: namespaces with their own keys, and the
    * revocation of a deleted CA by the CA above it.
    */
-  public List<Leftover> findLastingDamage(Engines fresh, Choice choice) throws IOException {
-    List<Leftover> damage = new ArrayList<>(RevokedCas.find(first, before, after, fresh, choice));
+  public List<Leftover> findLastingDamage(PresentCluster cluster, Choice choice)
+      throws IOException, InterruptedException {
+    List<Leftover> damage = new ArrayList<>();
+    BiPredicate<Engine, ItemRef> isChosenAndDeleted =
+        (engine, issuer) ->
+            after.engine(engine.uuid()).isEmpty()
+                ? choice.wantsWith(engine.path(), issuer)
+                : choice.wants(issuer)
+                    && before.items().containsKey(issuer.id())
+                    && !after.items().containsKey(issuer.id());
+    StoredIssuers.findRevoked(
+            first, first.all(), isChosenAndDeleted, new LiveEngines(cluster.session().data("")))
+        .keySet()
+        .forEach(issuer -> damage.add(new Leftover(issuer, Reason.REVOKED, List.of())));
     for (ChangedItem item : changes) {
       if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
         FullPath path = new FullPath(item.source().enginePath());

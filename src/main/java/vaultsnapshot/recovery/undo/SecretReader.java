@@ -76,7 +76,8 @@ final class SecretReader {
                           0,
                           "",
                           false,
-                          List.of())
+                          List.of(),
+                          0)
                       .withValue(parse(content.read())));
             }
           });
@@ -122,7 +123,8 @@ final class SecretReader {
         secret.currentVersion(),
         secret.createdTime(secret.currentVersion()),
         secret.hasEnd(),
-        secret.destroyedVersions().stream().map(String::valueOf).toList());
+        secret.destroyedVersions().stream().map(String::valueOf).toList(),
+        secret.readableVersions().size() + secret.destroyedVersions().size());
   }
 
   private void put(SecretState state) {

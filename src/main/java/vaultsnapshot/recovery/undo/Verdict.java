@@ -21,7 +21,7 @@ public record Verdict(Merge merge, SnapshotDiff since) {
       throws IOException, InterruptedException {
     Merge merge =
         Merge.of(accident.with(afterwards), choice)
-            .plus(accident.findLastingDamage(afterwards.engines(), choice));
+            .plus(accident.findLastingDamage(afterwards, choice));
     return new Verdict(merge, accident.changesUntil(afterwards.snapshot()));
   }
 

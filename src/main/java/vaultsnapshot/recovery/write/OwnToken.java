@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Finds out whether a plan could take from the command's own token what it needs to go on. */
 public final class OwnToken {
@@ -29,24 +30,21 @@ public final class OwnToken {
   private final List<IdentityChange> changes;
   private final Predicate<Engine> losesTokens;
 
-  /**
-   * @param token as {@code auth/token/lookup-self} shows it
+  /*
    * @param changes all that the run does to entities and groups
    * @param losesTokens whether the run moves or replaces a present login method
    */
   public OwnToken(
-      JsonObject token,
-      Engines present,
-      List<IdentityChange> changes,
-      Predicate<Engine> losesTokens) {
-    this.token = token;
-    this.present = present;
+      PresentCluster cluster, List<IdentityChange> changes, Predicate<Engine> losesTokens)
+      throws IOException, InterruptedException {
+    this.token = cluster.session().data("").read("auth/token/lookup-self").orElse(Json.of());
+    this.present = cluster.engines();
     this.changes = changes;
     this.losesTokens = losesTokens;
   }
 
   /** Returns why the token would stop working in the middle of the run. */
-  public Optional<String> findRevocation() throws IOException {
+  Optional<String> findRevocation() throws IOException {
     return explain(revocations());
   }
 
@@ -56,7 +54,7 @@ public final class OwnToken {
    *
    * @param isReplaced whether the run changes the policy with this name
    */
-  public Optional<String> findDanger(Predicate<String> isReplaced) throws IOException {
+  Optional<String> findDanger(Predicate<String> isReplaced) throws IOException {
     List<String> dangers = new ArrayList<>(revocations());
     Set<String> policies = new TreeSet<>(Json.texts(token, "policies"));
     if (policies.contains("root") || !dangers.isEmpty()) {

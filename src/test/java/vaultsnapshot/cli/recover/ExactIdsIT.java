@@ -104,7 +104,8 @@ final class ExactIdsIT {
     assertThat(
             output(
                 vault.recover(before, enforcement, "identity/group/name/staff", "--overwrite"), 0))
-        .contains("identity/group/name/staff: created again, it gets its old ID [pause]");
+        .containsSubsequence(
+            "identity/group/name/staff: created again", "with its old ID", "[pause]");
     assertThat(vault.id("group", "staff")).isEqualTo(group);
     assertThat(needsCode("ann")).isTrue();
     assertThat(phone.finish(vault.admin(), logIn("ann")).get("client_token").getAsString())
@@ -424,7 +425,8 @@ final class ExactIdsIT {
 
     @Test
     void mergedEntityTakesItsAliasBack() {
-      assertThat(printed).contains("take back an alias that other has now");
+      assertThat(printed)
+          .contains("identity/entity/name/other: change aliases -auth/userpass/merged");
       assertThat(logIn("merged").get("entity_id").getAsString()).isEqualTo(merged);
       assertThat(vault.id("entity", "other")).isEqualTo(other);
     }

@@ -176,7 +176,7 @@ final class OneComparisonIT {
     vault.delete("identity/entity/name/ann");
 
     assertThat(output(vault.recover(before, "identity/"), 0))
-        .contains("joins these groups again if they exist: team", "add --exact");
+        .contains("joins these groups again: team", "add --exact");
 
     assertThat(Json.texts(vault.read("identity/group/name/team"), "member_entity_ids"))
         .containsExactly(vault.id("entity", "ann"));

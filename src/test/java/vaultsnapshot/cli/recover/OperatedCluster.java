@@ -139,6 +139,19 @@ final class OperatedCluster implements AutoCloseable {
     return admin().snapshot(folder.resolve(++snapshots + ".snap")).toString();
   }
 
+  /** Restores a snapshot with the server's own means, and waits until that has ended. */
+  void restore(String snapshot) {
+    write("cubbyhole/newer", "{'than':'the snapshot'}");
+    admin().restore(Path.of(snapshot), false);
+    Waiting.until(
+        "the restore",
+        Duration.ofMinutes(1),
+        () ->
+            admin().statusOf("cubbyhole/newer").equals(Optional.of(404))
+                && has("sys/mounts")
+                && has("sys/health"));
+  }
+
   List<String> keys() {
     return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
   }

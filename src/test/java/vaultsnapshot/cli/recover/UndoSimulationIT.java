@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
-import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Judge;
 import vaultsnapshot.support.simulation.RandomWork;
@@ -81,7 +79,7 @@ final class UndoSimulationIT {
             after,
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
-    assertThat(judge.findFaults(first.exitCode(), first.out() + first.err()))
+    assertThat(judge.withCopies().findFaults(first.exitCode(), first.out() + first.err()))
         .as(story(seed, work, first))
         .isEmpty();
 
@@ -112,12 +110,6 @@ final class UndoSimulationIT {
   }
 
   private static String story(long seed, RandomWork work, Result result) {
-    return "To repeat it: ./test UndoSimulationIT -Dseed=%d -Drounds=1 -Dproduct=%s%n%s%n%s%s"
-        .formatted(
-            seed,
-            Product.chosen().name().toLowerCase(Locale.ROOT),
-            String.join("\n", work.log()),
-            result.out(),
-            result.err());
+    return work.story("UndoSimulationIT", seed) + result.out() + result.err();
   }
 }

@@ -12,6 +12,9 @@ import vaultsnapshot.recovery.snapshot.items.Alias;
 
 /** {@link SampleState} explains the states. In the column "now", = means no later work. */
 final class MergeTest {
+  private static final Choice EVERYTHING =
+      new Choice("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -33,7 +36,7 @@ final class MergeTest {
           role r one 1  | ''          | role r one 2 | ''
           """)
   void items(String from, String to, String now, String result) {
-    assertThat(merge(from, to, now, Choice.EVERYTHING)).isEqualTo(result);
+    assertThat(merge(from, to, now, EVERYTHING)).isEqualTo(result);
   }
 
   @ParameterizedTest
@@ -61,7 +64,7 @@ final class MergeTest {
           engine A a/; quota q a/ 1 | engine B a/; quota q a/ 1 | '' | write a/; write sys/quotas/rate-limit/q
           """)
   void engines(String from, String to, String now, String result) {
-    assertThat(merge(from, to, now, Choice.EVERYTHING)).isEqualTo(result);
+    assertThat(merge(from, to, now, EVERYTHING)).isEqualTo(result);
   }
 
   @ParameterizedTest
@@ -89,7 +92,7 @@ final class MergeTest {
           group G g; group H h | group G g ^H | = | G g; H h
           """)
   void identities(String from, String to, String now, String result) {
-    assertThat(merge(from, to, now, Choice.EVERYTHING)).isEqualTo(result);
+    assertThat(merge(from, to, now, EVERYTHING)).isEqualTo(result);
   }
 
   @ParameterizedTest

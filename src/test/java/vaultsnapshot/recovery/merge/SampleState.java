@@ -79,7 +79,8 @@ final class SampleState {
                   0,
                   "",
                   false,
-                  List.of()));
+                  List.of(),
+                  0));
       case "policy" -> item("system", "sys/", "sys/", "policy/" + first, Json.of("Raw", second));
       case "quota" ->
           item(

@@ -21,7 +21,6 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
 import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.FindingsBuilder;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
@@ -156,18 +155,25 @@ final class RecoveryTest {
             overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
     ItemSource source =
         new ItemSource(ItemSource.Turn.ENGINES, action -> readItems(selection, action));
-    FindingsBuilder findings = new FindingsBuilder(request, Findings.NONE, () -> {});
+    Findings findings = new Findings(request, () -> {});
     source
         .reader()
         .forEach((item, compare) -> findings.compare(item, compare, selection.names(item)));
     return new RecoveryPlan(
         request,
-        new TreeMap<>(findings.build().decisions()),
-        findings.build().same(),
+        new TreeMap<>(findings.decisions()),
+        findings.same(),
         Set.of(),
         false,
         new OnlinePlan(
-            List.of(), List.of(), List.of(), Map.of(), List.of(), List.of(), List.of(source)),
+            List.of(),
+            List.of(),
+            List.of(),
+            Map.of(),
+            List.of(),
+            List.of(),
+            List.of(source),
+            List.of()),
         PauseContent.NOTHING,
         Map.of(),
         Map.of());

@@ -110,8 +110,12 @@ typo/app/db               |                   | absent: isn't in this snapshot
 
   private static String describe(Route route) {
     return switch (route) {
-      case Route.Online(_, Route.PauseAlternative alternative) ->
-          alternative == Route.PauseAlternative.NOTHING ? "API" : "API, in a pause " + alternative;
+      case Route.Online(_, boolean whole, boolean records) ->
+          "API"
+              + (whole || records ? ", in a pause " : "")
+              + (whole ? "WHOLE" : "")
+              + (whole && records ? "_OR_" : "")
+              + (records ? "RECORDS" : "");
       case Route.Records _ -> "records";
       case Route.WholeEngine _ -> "whole engine";
       case Route.Refused(String reason) -> "refused: " + reason;

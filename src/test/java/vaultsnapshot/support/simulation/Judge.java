@@ -1,6 +1,7 @@
 package vaultsnapshot.support.simulation;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,33 @@ public record Judge(
 
   private static final Pattern FAILURES =
       Pattern.compile("(?m)^(Conflicts|Can't be undone|These still differ).*\n((?: .*\n)+)");
+
+  /**
+   * Returns the judge for whom each true copy has the place of its original, unless that is to come
+   * back.
+   */
+  public Judge withCopies() {
+    Map<String, String> copies = new HashMap<>();
+    for (Thing old : from.values()) {
+      boolean staysGone =
+          old.isIdentity()
+              && !isExcluded(old.id())
+              && (to.containsKey(old.id()) || !isChosen(old.id()));
+      now.keySet().stream()
+          .filter(other ->
+              staysGone
+                  && !(to.containsKey(old.id()) && to.containsKey(other))
+                  && Thing.isCopy(old.id(), other, from, now))
+          .forEach(copy -> copies.put(old.id(), copy));
+    }
+    return new Judge(withIds(from, copies), withIds(to, copies), now, after, path, excluded);
+  }
+
+  private static Map<String, Thing> withIds(Map<String, Thing> view, Map<String, String> ids) {
+    return view.values().stream()
+        .map(thing -> thing.withIds(ids))
+        .collect(Collectors.toMap(Thing::id, thing -> thing));
+  }
 
   /** Returns what is wrong with the run. */
   public List<String> findFaults(int exitCode, String output) {
@@ -152,14 +180,14 @@ public record Judge(
     boolean isUnedited = isSame(to.get(thing.id()), thing);
     return switch (thing.kind()) {
       case MEMBERSHIP -> isUnedited;
-      case ALIAS -> isUnedited || isFromLogin(now.get(thing.needs().getFirst()));
+      case ALIAS -> isUnedited || now.get(thing.needs().getFirst()).isFromLogin();
       case TUNING -> !after.containsKey(thing.needs().getFirst());
       case ENGINE -> hasOriginalInItsPlace(thing) && isEmpty(thing);
       case WITH_ID ->
           (isUnedited
                   && hasOriginalInItsPlace(thing)
                   && !thing.path().matches(".*/(keys|issuer)/.*"))
-              || isFromLogin(thing);
+              || thing.isFromLogin();
       default -> false;
     };
   }
@@ -167,11 +195,6 @@ public record Judge(
   private boolean isEmpty(Thing engine) {
     return now.values().stream()
         .noneMatch(other -> !other.equals(engine) && other.path().startsWith(engine.path()));
-  }
-
-  private static boolean isFromLogin(Thing entity) {
-    return entity.fields().size() == 1
-        && entity.fields().getOrDefault("name", "").matches("entity_\\S+");
   }
 
   private boolean hasOriginalInItsPlace(Thing successor) {
@@ -200,9 +223,14 @@ public record Judge(
     if (isSameSettings(old, damaged) || (old == null && !any.isLink())) {
       return false;
     }
+    if (old != null && old.lacksValue() && damaged != null && !damaged.lacksValue()) {
+      return false; // A secret that gets its first value counts as added.
+    }
     if (old == null) {
       // What the accident has added stays, with its links.
-      return result != null && from.containsKey(any.needs().getFirst());
+      return result != null
+          && from.containsKey(any.needs().getFirst())
+          && !replacesDeadAlias(result);
     }
     if (any.isLink() || any.kind() == Kind.QUOTA) {
       if (hasLostItsOwnerLater(old) && result != null) {
@@ -214,7 +242,7 @@ public record Judge(
           any.kind() == Kind.ALIAS
               && after.values().stream()
                   .anyMatch(other -> isSame(old, other) && !to.containsKey(other.id()));
-      return !hasLostAnEnd && !isRepaired && !isSame(old, result);
+      return hasLostAnEnd ? hasUnlinkedNamesake(old) : !isRepaired && !isSame(old, result);
     }
     if (result == null || damaged == null) {
       return result == null
@@ -227,6 +255,35 @@ public record Judge(
             !field.equals(Thing.VERSIONS)
                 && !Objects.equals(valueOf(old, field), valueOf(damaged, field))
                 && !Objects.equals(valueOf(old, field), valueOf(result, field)));
+  }
+
+  /** Its entity had that name at a login method that is gone. */
+  private boolean replacesDeadAlias(Thing added) {
+    return added.kind() == Kind.ALIAS
+        && from.get(added.needs().getFirst())
+            .linksIn(from)
+            .filter(old -> old.kind() == Kind.ALIAS && !after.containsKey(old.needs().getLast()))
+            .anyMatch(old -> old.aliasName().equals(added.aliasName()));
+  }
+
+  /** Returns whether one end of a membership is gone, and its namesake lacks that membership. */
+  private boolean hasUnlinkedNamesake(Thing link) {
+    if (link.kind() != Kind.MEMBERSHIP) {
+      return false;
+    }
+    List<String> ends =
+        link.needs().stream()
+            .flatMap(end ->
+                after.containsKey(end)
+                    ? Stream.of(end)
+                    : after.values().stream()
+                        .filter(other ->
+                            other.isIdentity() && other.path().equals(from.get(end).path()))
+                        .map(Thing::id))
+            .toList();
+    return ends.size() == 2
+        && ends.stream().anyMatch(link.needs()::contains)
+        && !after.containsKey(String.join(" ", ends));
   }
 
   /** Returns whether later work, or something that stays, is a reason to leave a change. */
@@ -285,7 +342,8 @@ public record Judge(
   private boolean isLinkBlocked(Thing link) {
     if (link.kind() == Kind.MEMBERSHIP) {
       return from.containsKey(link.id())
-          && isInside(link.needs().getLast(), link.needs().getFirst());
+          && (!after.keySet().containsAll(link.needs())
+              || isInside(link.needs().getLast(), link.needs().getFirst()));
     }
     List<String> own = List.of(link.fields().get("rest").split(" "));
     boolean hasDeletedSuccessor =
@@ -340,7 +398,10 @@ public record Judge(
     Thing thing = first(id);
     Stream<String> owner =
         thing.needs().stream()
-            .limit(1)
+            .limit(
+                thing.kind() == Kind.MEMBERSHIP && !after.keySet().containsAll(thing.needs())
+                    ? 2
+                    : 1)
             .filter(each -> thing.isLink() || !to.containsKey(each))
             .filter(from::containsKey)
             .map(each -> from.get(each).path());

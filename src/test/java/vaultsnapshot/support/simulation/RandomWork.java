@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -13,8 +14,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Waiting;
 
 /**
@@ -58,11 +61,6 @@ public final class RandomWork {
     this.topics = all.stream().limit(2).flatMap(List::stream).toList();
   }
 
-  /** Returns each request that has changed the cluster, and the notes between them. */
-  public List<String> log() {
-    return Collections.unmodifiableList(log);
-  }
-
   public void note(String text) {
     log.add("# " + text);
   }
@@ -83,6 +81,7 @@ public final class RandomWork {
       write("plain/" + name, "{'a':'%s'}", word());
       write("secret/data/" + name, "{'data':{'a':'%s'}}", word());
     }
+    write("secret/metadata/planned", "{'custom_metadata':{'a':'x'}}");
     List.of("p1", "p2").forEach(this::writePolicy);
     for (String name : TWO) {
       write("auth/approle/role/" + name, "{'token_policies':'%s'}", policies());
@@ -121,7 +120,7 @@ public final class RandomWork {
   }
 
   private void changeSecret() {
-    String name = pick(SECRETS);
+    String name = random.nextInt(5) == 0 ? "planned" : pick(SECRETS);
     if (random.nextBoolean()) {
       String path = engine("kv1") + name;
       oneOf(() -> write(path, "{'a':'%s'}", word()), () -> delete(path));
@@ -221,7 +220,27 @@ public final class RandomWork {
                 "{'name':'%s'}",
                 random.nextBoolean() ? pick(names) : name + "2"),
         () -> delete(path),
-        () -> createAgain(path, "{}"));
+        () -> createAgain(path, "{}"),
+        () -> createCopy(kind, path));
+  }
+
+  /** Deletes an entity or group, and creates it again with its settings and aliases. */
+  private void createCopy(String kind, String path) {
+    BaoAnswer old = get(path);
+    if (old.isSuccess()) {
+      createAgain(
+          path,
+          "{'policies':%s,'metadata':%s}"
+              .formatted(old.data().get("policies"), old.data().get("metadata")));
+      for (JsonObject alias : Json.objects(old.data(), "aliases")) {
+        write(
+            "identity/entity-alias",
+            "{'name':%s,'canonical_id':'%s','mount_accessor':%s}",
+            alias.get("name"),
+            idOf(kind, ClusterView.text(old.data(), "name")),
+            alias.get("mount_accessor"));
+      }
+    }
   }
 
   private void changeAlias() {
@@ -439,5 +458,12 @@ public final class RandomWork {
       log.add(method + " " + path + " " + body);
     }
     return answer;
+  }
+
+  /** Returns the command that repeats a round, and all steps so far. */
+  public String story(String test, long seed) {
+    return "To repeat it: ./test %s -Dseed=%d -Drounds=1 -Dproduct=%s%n%s%n"
+        .formatted(
+            test, seed, Product.chosen().name().toLowerCase(Locale.ROOT), String.join("\n", log));
   }
 }

@@ -3,13 +3,16 @@ package vaultsnapshot.recovery.recover.online;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.recover.online.identity.Identities;
+import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.online.kv.KvItems;
 import vaultsnapshot.recovery.recover.online.pki.PkiItems;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.write.api.Item;
 
 /**
  * The engines whose items the API can write, with the paths of these items below the engine. All
@@ -63,8 +66,20 @@ public enum ApiKind {
       case KV -> new KvItems(engine);
       case TRANSIT -> new TransitKeys(engine);
       case PKI -> PkiItems.of(engine);
-      case IDENTITY -> new Identities(engine);
+      case IDENTITY -> _ -> offerIdentities(engine);
       case SYSTEM -> new SystemItems(engine);
     };
+  }
+
+  /** They name each other, so none is an {@link Item} that could be compared alone. */
+  private static void offerIdentities(OnlineEngine source) throws IOException {
+    if (source.isCopy()) {
+      throw new InvalidInputException("--to", "doesn't work for entities and groups");
+    }
+    for (Identity identity :
+        IdentityStore.read(source.snapshot.snapshot(), source.snapshot.folderOf(source.engine))
+            .all()) {
+      identity.itemPaths().forEach(source::wants);
+    }
   }
 }

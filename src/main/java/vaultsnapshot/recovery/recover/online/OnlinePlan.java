@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.recover.online;
 
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 
@@ -22,7 +23,8 @@ public record OnlinePlan(
     Map<String, String> losses,
     List<String> uncompared,
     List<String> alreadyDeleted,
-    List<ItemSource> sources) {
+    List<ItemSource> sources,
+    List<Wanted.EntityOrGroup> identities) {
   /** Leaves out the cluster's data. */
   @Override
   public String toString() {

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.recover.online;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,17 +12,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Findings;
-import vaultsnapshot.recovery.recover.plan.FindingsBuilder;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
@@ -33,7 +34,9 @@ import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.MountSettings;
+import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
  * Plans the items that come back through the API. For each engine, it finds the live engine that
@@ -45,8 +48,7 @@ public final class OnlinePlanner {
   private final RecoveryRequest request;
   private final Engines snapshot;
   private final LiveEngines liveEngines;
-  private final FindingsBuilder findings;
-  private final Predicate<String> isInPause;
+  private final Findings findings;
 
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
   private final Map<String, LiveEngine> engines = new TreeMap<>();
@@ -55,23 +57,14 @@ public final class OnlinePlanner {
   private final Set<String> uncompared = new TreeSet<>();
   private final Set<String> deleted = new TreeSet<>();
   private final List<ItemSource> sources = new ArrayList<>();
+  private final Map<Engine, Set<String>> wantedIdentities = new LinkedHashMap<>();
 
-  /**
-   * @param earlier what the steps before have found
-   * @param isInPause whether the planner of the pause has already compared the item at a path
-   */
   public OnlinePlanner(
-      RecoveryRequest request,
-      Engines snapshot,
-      LiveEngines liveEngines,
-      Findings earlier,
-      Runnable onCompared,
-      Predicate<String> isInPause) {
+      RecoveryRequest request, Engines snapshot, LiveEngines liveEngines, Findings findings) {
     this.request = request;
     this.snapshot = snapshot;
     this.liveEngines = liveEngines;
-    this.findings = new FindingsBuilder(request, earlier, onCompared);
-    this.isInPause = isInPause;
+    this.findings = findings;
   }
 
   /**
@@ -112,18 +105,34 @@ public final class OnlinePlanner {
     return absent;
   }
 
-  /** Plans to move an engine back to its old path. Returns false if it wasn't moved. */
-  public boolean planMove(Engine engine) throws IOException, InterruptedException {
+  /** Plans to move an engine back to its old path. */
+  public void planMove(Engine engine) throws IOException, InterruptedException {
     Optional<LiveEngine> live = liveEngines.find(engine);
     if (live.isEmpty() || live.get().fullPath().equals(engine.fullPath())) {
-      return false;
+      return;
     }
     MovedEngine moved = new MovedEngine(request, engine);
     findings.compare(engine.fullPath(), moved::compare, false);
     sources.add(
         new ItemSource(
             ItemSource.Turn.MOVES, action -> action.run(engine.fullPath(), moved::compare)));
-    return true;
+  }
+
+  /** Plans the settings of an engine or login method that {@code vault secrets tune} changes. */
+  public void planTuning(Engine engine) throws IOException, InterruptedException {
+    String path = engine.tuningPath().text();
+    Item item = MountSettings.ofTuning(engine, request.api().in(engine.namespace()));
+    Task<LiveComparison> compare = () -> item.comparer().compare(item.name());
+    if (request.selection().contains(path) || request.selection().excludes(path)) {
+      return; // It is an item of sys/ too.
+    }
+    if (liveEngines.find(engine).isPresent()) {
+      findings.compare(path, compare, false);
+      sources.add(new ItemSource(ItemSource.Turn.ENGINES, action -> action.run(path, compare)));
+    } else if (liveEngines.atPathOf(engine).isEmpty()) {
+      findings.add(
+          path, Difference.SAME.losing(List.of(MountSettings.UNREAD)), false, ReferenceChange.NONE);
+    }
   }
 
   /** The value of {@code --to} can be an engine without its slash. */
@@ -164,8 +173,12 @@ public final class OnlinePlanner {
             .formatted(target));
   }
 
-  public Findings findings() {
-    return findings.build();
+  /**
+   * Returns the paths of the wanted entities, groups and local aliases. The merge decides about
+   * them.
+   */
+  public Map<Engine, Set<String>> wantedIdentities() {
+    return wantedIdentities;
   }
 
   /**
@@ -173,7 +186,7 @@ public final class OnlinePlanner {
    *
    * @param all the findings of all steps, after all refusals
    */
-  public OnlinePlan build(Findings all) {
+  public OnlinePlan build(Findings all, List<Wanted.EntityOrGroup> identities) {
     missingEngines.keySet().removeIf(engine -> !all.writesIn(engine));
     Map<String, String> shownLosses = new TreeMap<>();
     losses.forEach((engine, lost) -> {
@@ -188,7 +201,8 @@ public final class OnlinePlanner {
         shownLosses,
         uncompared.stream().map(request::show).toList(),
         deleted.stream().map(request::show).toList(),
-        sources.stream().sorted(Comparator.comparing(ItemSource::turn)).toList());
+        sources.stream().sorted(Comparator.comparing(ItemSource::turn)).toList(),
+        identities);
   }
 
   /** Reads the items of one engine once, however many paths name them. */
@@ -218,7 +232,10 @@ public final class OnlinePlanner {
       if (!isWanted && others.size() < MAX_SHOWN) {
         others.add(request.show(path));
       }
-      if (isWanted && isInPause.test(path)) {
+      if (isWanted && kind == ApiKind.IDENTITY) {
+        wantedIdentities.computeIfAbsent(engine, _ -> new HashSet<>()).add(path);
+      }
+      if (isWanted && (findings.isInPause(path) || kind == ApiKind.IDENTITY)) {
         findings.markFound(selection, path);
         return false;
       }
@@ -308,7 +325,7 @@ public final class OnlinePlanner {
       }
       for (Item item : items.settings()) {
         String path = engine.fullPath() + item.name();
-        boolean isWanted = findings.wants(selection, path) && !isInPause.test(path);
+        boolean isWanted = findings.wants(selection, path) && !findings.isInPause(path);
         if (isWanted) {
           // An engine that has nothing but settings counts as empty.
           selection.pathsOf(path).stream()
@@ -362,7 +379,7 @@ public final class OnlinePlanner {
                 snapshot,
                 engine,
                 kind,
-                path -> findings.wants(selection, path) && !isInPause.test(path));
+                path -> findings.wants(selection, path) && !findings.isInPause(path));
         uncompared.addAll(live.exists() && !isSuccessor ? skipped : Set.of());
       }
     }

@@ -76,8 +76,7 @@ public final class SystemItems implements ApiItems {
           new Item(
               Workflows.FOLDER + stored.getKey(),
               target ->
-                  new Workflows(source.live, source.products())
-                      .compare(target, stored.getValue())));
+                  SystemForms.compare(source.live, source.products(), target, stored.getValue())));
     }
   }
 

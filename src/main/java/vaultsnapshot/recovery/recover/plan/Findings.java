@@ -1,77 +1,188 @@
 package vaultsnapshot.recovery.recover.plan;
 
+import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
- * What one step of the planner has found out, or several steps together. Paths are complete.
- *
- * @param decisions what happens to each item that differs
- * @param references what writing each item would do to IDs
- * @param same the number of items that Vault already has
- * @param found the typed paths that match something in the snapshot
- * @param usedExclusions those of {@code --exclude} that do
+ * What the steps of the planner have found out so far. Paths are complete. Several threads of a
+ * step can compare items. A later refusal takes an item out, whichever way it would have gone.
  */
-public record Findings(
-    Map<String, Decision> decisions,
-    Map<String, ReferenceChange> references,
-    int same,
-    Set<String> found,
-    Set<String> usedExclusions) {
-  public static final Findings NONE = new Findings(Map.of(), Map.of(), 0, Set.of(), Set.of());
+public final class Findings {
+  private final RecoveryRequest request;
+  private final Runnable onCompared;
 
-  /** Adds those of a later step. Where both have decided about an item, the later one counts. */
-  public Findings plus(Findings later) {
-    return new Findings(
-        joined(decisions, later.decisions),
-        joined(references, later.references),
-        same + later.same,
-        joined(found, later.found),
-        joined(usedExclusions, later.usedExclusions));
+  /** What happens to each item that differs, and what its write would do to IDs. */
+  private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
+
+  private final Map<String, ReferenceChange> references = new ConcurrentHashMap<>();
+
+  /** The number of items that Vault already has. */
+  private final AtomicInteger same = new AtomicInteger();
+
+  /** What the pause would write of each item that it has compared. No other way compares these. */
+  private final Map<String, PauseContent> inPause = new TreeMap<>();
+
+  /** Those of them that the API would have written, had the run not paused. */
+  private final Set<String> insteadOfApi = new HashSet<>();
+
+  /** The typed paths that match something in the snapshot. */
+  private final Set<String> found = new HashSet<>();
+
+  private final Set<String> usedExclusions = new HashSet<>();
+
+  /** The typed paths that would match a folder, if they had a slash at their end. */
+  private final Set<String> folders = new HashSet<>();
+
+  /**
+   * @param onCompared runs for each compared item
+   */
+  public Findings(RecoveryRequest request, Runnable onCompared) {
+    this.request = request;
+    this.onCompared = onCompared;
   }
 
-  /** Refuses some items, also if they were planned before. */
-  public Findings refusing(Map<String, String> reasons) {
-    Map<String, Decision> changed = new TreeMap<>(decisions);
-    reasons.forEach((path, reason) -> changed.put(path, Decision.refusal(reason)));
-    return with(changed);
+  /** Returns a copy of the decisions, for a step that may have to start again. */
+  public Findings copy() {
+    Findings copy = new Findings(request, onCompared);
+    copy.decisions.putAll(decisions);
+    copy.references.putAll(references);
+    copy.same.set(same.get());
+    copy.inPause.putAll(inPause);
+    copy.insteadOfApi.addAll(insteadOfApi);
+    return copy;
   }
 
-  /** Adds texts to what the plan says about some items. */
-  public Findings amending(
-      Map<String, List<String>> texts, BiFunction<Difference, List<String>, Difference> add) {
-    Map<String, Decision> changed = new TreeMap<>(decisions);
-    texts.forEach((path, more) -> {
-      Decision before =
-          decisions.getOrDefault(path, new Decision(Decision.Action.NONE, Difference.SAME));
-      if (before.promisesItem()) {
-        changed.put(path, new Decision(before.action(), add.apply(before.difference(), more)));
-      }
-    });
-    return with(changed);
+  /** Decides about an item. One that is entirely the same is only counted. */
+  public void add(String path, Difference difference, boolean isNamed, ReferenceChange change) {
+    if (difference.state() == Difference.State.SAME
+        && difference.lost().isEmpty()
+        && difference.problems().isEmpty()) {
+      same.incrementAndGet();
+    }
+    if (!difference.equals(Difference.SAME)) {
+      decisions.put(path, Decision.of(difference, isNamed, request.overwrite()));
+    }
+    if (!change.isEmpty()) {
+      references.put(path, change);
+    }
+    onCompared.run();
   }
 
-  /** Forgets the items of engines that come back as a whole. */
-  public Findings withoutFolders(Set<String> folders) {
-    Map<String, Decision> rest = new TreeMap<>(decisions);
-    rest.keySet().removeIf(path -> folders.stream().anyMatch(path::startsWith));
-    return with(rest);
+  /**
+   * Says that an item goes into the pause.
+   *
+   * @param hasApi whether the API would have written it, had the run not paused
+   */
+  public void putInPause(String path, PauseContent content, boolean hasApi) {
+    inPause.put(path, content);
+    if (hasApi) {
+      insteadOfApi.add(path);
+    }
   }
 
-  private Findings with(Map<String, Decision> others) {
-    return new Findings(
-        Collections.unmodifiableMap(others), references, same, found, usedExclusions);
+  /** Refuses an item, also if it was planned before. */
+  public void refuse(String path, String reason) {
+    decisions.put(path, Decision.refusal(reason));
+  }
+
+  /** Changes what the plan says about an item, if the user expects that back. */
+  public void amend(String path, UnaryOperator<Difference> change) {
+    Decision before =
+        decisions.getOrDefault(path, new Decision(Decision.Action.NONE, Difference.SAME));
+    if (before.promisesItem()) {
+      decisions.put(path, new Decision(before.action(), change.apply(before.difference())));
+    }
+  }
+
+  /** Forgets the items of an engine that comes back as a whole. */
+  public void forgetFolder(String folder) {
+    decisions.keySet().removeIf(path -> path.startsWith(folder));
+  }
+
+  /** Compares an item with the live cluster. If Vault refuses that, the others go on. */
+  public void compare(String path, Task<LiveComparison> compare, boolean isNamed)
+      throws IOException, InterruptedException {
+    try {
+      LiveComparison live = compare.run();
+      add(path, live.difference(), isNamed, live.references());
+    } catch (ExplainedException failure) {
+      refuse(path, failure.getMessage());
+      WriteLog.stopInOutage(request.api(), failure);
+    }
+  }
+
+  /** Notes that the snapshot has an item, and returns whether the user wants it. */
+  public boolean wants(Selection selection, String item) {
+    selection.lackingSlashFor(item).ifPresent(folder -> folders.add(folder.path()));
+    if (!selection.excludes(item)) {
+      return selection.contains(item);
+    }
+    Folders.upFrom(item).stream()
+        .filter(selection.excluded()::contains)
+        .forEach(usedExclusions::add);
+    markFound(selection, item);
+    return false;
+  }
+
+  /** Notes that the paths which ask for an item have something to compare. */
+  public void markFound(Selection selection, String item) {
+    selection.pathsOf(item).forEach(this::markFound);
+  }
+
+  public void markFound(WantedPath path) {
+    found.add(path.path());
+  }
+
+  public boolean isFound(WantedPath path) {
+    return found.contains(path.path());
+  }
+
+  /** Returns whether the snapshot has a folder with the name of this item. */
+  public boolean isFolder(WantedPath item) {
+    return folders.contains(item.path());
+  }
+
+  public Map<String, Decision> decisions() {
+    return Collections.unmodifiableMap(decisions);
+  }
+
+  public int same() {
+    return same.get();
+  }
+
+  public boolean isInPause(String path) {
+    return inPause.containsKey(path);
+  }
+
+  /** Returns what the pause writes. */
+  public PauseContent pause() {
+    return PauseContent.join(
+        inPause.entrySet().stream()
+            .filter(item -> writes(item.getKey()))
+            .map(Map.Entry::getValue)
+            .toList());
+  }
+
+  public boolean pauseReplacesApi() {
+    return insteadOfApi.stream().anyMatch(this::writes);
   }
 
   public boolean writes(String path) {
@@ -90,26 +201,18 @@ public record Findings(
     return written;
   }
 
-  public boolean isFound(WantedPath path) {
-    return found.contains(path.path());
-  }
-
-  /** Returns an exclusion that matches nothing, although the snapshot has its folder. */
+  /**
+   * Returns an exclusion that matches nothing, although the snapshot has its folder. The other end
+   * of a membership lies in no typed folder.
+   */
   public Optional<String> findUnusedExclusion(Selection selection) {
     return selection.excluded().stream()
         .filter(path -> !usedExclusions.contains(path))
-        .filter(path -> Folders.upFrom(path).stream().anyMatch(found::contains))
+        .filter(path ->
+            Folders.upFrom(path).stream().anyMatch(found::contains)
+                || found.stream()
+                    .anyMatch(typed -> WantedPath.of(typed).mayLinkTo(WantedPath.of(path))))
         .sorted()
         .findFirst();
-  }
-
-  public static <T> Map<String, T> joined(Map<String, T> earlier, Map<String, T> later) {
-    Map<String, T> all = new TreeMap<>(earlier);
-    all.putAll(later);
-    return Collections.unmodifiableMap(all);
-  }
-
-  public static Set<String> joined(Set<String> some, Set<String> others) {
-    return Stream.concat(some.stream(), others.stream()).collect(Collectors.toUnmodifiableSet());
   }
 }

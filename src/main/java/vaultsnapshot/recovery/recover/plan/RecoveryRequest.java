@@ -1,10 +1,8 @@
 package vaultsnapshot.recovery.recover.plan;
 
-import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -57,12 +55,5 @@ public record RecoveryRequest(
    */
   public String show(String path) {
     return new FullPath(path).typedIn(api.namespace());
-  }
-
-  /** Fails if Vault doesn't answer at all, so that thousands of requests needn't time out. */
-  public void stopInOutage(ExplainedException failure) throws IOException, InterruptedException {
-    if (failure.canRetry()) {
-      api.read("auth/token/lookup-self");
-    }
   }
 }

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A path that the user has asked for.
@@ -70,6 +71,12 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   /** Returns whether {@code part} is this path, or in the folder of this name. */
   public boolean contains(WantedPath part) {
     return part.asFolder().path.startsWith(asFolder().path);
+  }
+
+  /** Returns whether both are entities or groups, so that a membership can link them. */
+  public boolean mayLinkTo(WantedPath other) {
+    return Stream.of(path, other.path)
+        .allMatch(each -> each.matches("(?s)(.+/)?identity/(entity|group)/.*"));
   }
 
   /** Returns it with the namespace in front in which the user has typed it. */

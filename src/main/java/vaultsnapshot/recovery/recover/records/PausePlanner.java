@@ -1,9 +1,6 @@
 package vaultsnapshot.recovery.recover.records;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,88 +8,104 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
-import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
-import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
+import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
-import vaultsnapshot.recovery.write.references.ReferenceIndex;
+import vaultsnapshot.recovery.write.references.IdIndexes;
 
 /**
- * The steps that plan what comes back in the pause: whole engines ({@link WholeEngines}), items as
- * their records ({@link RecordPlanner}), and entities and groups ({@link IdentityPlanner}). Each
- * takes what earlier steps have planned, and returns that with its own part. A snapshot of the
- * cluster is taken only when one of them needs it.
+ * The steps that plan what comes back in the pause: whole engines, and items as their records
+ * ({@link RecordPlanner}). A snapshot of the cluster is taken only when one of them needs it.
  */
 public final class PausePlanner {
   final RecoveryRequest request;
   final Engines snapshot;
-  final Runnable onCompared;
+  final Findings findings;
+  public final IdIndexes ids;
 
   /** Whether the API could write the item of a record too. */
   final BiPredicate<Engine, RecordName> isWritableByApi;
 
   private final Task<PresentCluster> clusterReader;
   private @Nullable PresentCluster present;
-  private @Nullable ReferenceIndex oldIds;
-  private @Nullable ReferenceIndex presentIds;
-  private @Nullable RecordNames names;
 
   public PausePlanner(
       RecoveryRequest request,
       Engines snapshot,
-      Runnable onCompared,
+      Findings findings,
       BiPredicate<Engine, RecordName> isWritableByApi,
       Task<PresentCluster> clusterReader) {
     this.request = request;
     this.snapshot = snapshot;
-    this.onCompared = onCompared;
+    this.findings = findings;
     this.isWritableByApi = isWritableByApi;
     this.clusterReader = clusterReader;
+    this.ids = new IdIndexes(snapshot, this::presentEngines);
   }
 
-  /** Plans engines as a whole. */
-  public PausePart planWhole(Collection<Engine> engines) throws IOException, InterruptedException {
-    return new WholeEngines(this, PausePart.NONE).plan(engines, false);
+  public boolean isWhole(Engine engine) {
+    return findings.isInPause(engine.fullPath());
   }
 
-  /** Plans those engines as a whole instead of through the API that were disabled and have room. */
-  public PausePart planWholeIfDisabled(Collection<Engine> engines, PausePart earlier)
-      throws IOException, InterruptedException {
-    WholeEngines planner = new WholeEngines(this, earlier);
-    List<Engine> disabled = new ArrayList<>();
-    for (Engine engine : engines) {
-      if (!earlier.isWhole(engine) && planner.hasRoom(engine)) {
-        disabled.add(engine);
-      }
+  /**
+   * Plans an engine or login method as a whole.
+   *
+   * @param hasApi whether the API would have written its data, had the run not paused
+   */
+  public void planWhole(Engine engine, boolean hasApi) throws IOException, InterruptedException {
+    String path = engine.fullPath();
+    findings.forgetFolder(path);
+    findings.putInPause(
+        path, new PauseContent(List.of(engine), Set.of(), Map.of(), List.of(), List.of()), hasApi);
+    if (!MountConflicts.hasNamespaceOf(engine, snapshot, presentEngines())) {
+      findings.refuse(
+          path,
+          "Its namespace was deleted since the snapshot, so only 'restore' can bring it back.");
+      return;
     }
-    return earlier.plus(planner.plan(disabled, true));
+    Difference difference = Difference.MISSING;
+    List<Engine> replaced = MountConflicts.find(presentEngines(), engine, Set.of()).remains();
+    for (Engine empty : replaced) {
+      String remark =
+          "it replaces the present %s (%s), and its settings"
+              .formatted(request.show(path), empty.mount().type());
+      difference = difference.plus(State.MISSING, List.of(remark));
+      difference = empty.uuid().equals(engine.uuid()) ? difference : difference.createdAgain();
+    }
+    findings.add(path, difference, false, ids.ofEngine(engine, replaced));
+  }
+
+  /** Plans an engine as a whole instead of through the API, if it was disabled and has room. */
+  public void planWholeIfDisabled(Engine engine) throws IOException, InterruptedException {
+    Engines now = presentEngines();
+    if (!isWhole(engine)
+        && now.byUuid(engine.uuid()).isEmpty()
+        && MountConflicts.hasNamespaceOf(engine, snapshot, now)
+        && MountConflicts.find(now, engine, Set.of()).obstacles().isEmpty()
+        && !snapshot.home(engine).isEmpty(engine.mount())) {
+      planWhole(engine, true);
+    }
   }
 
   /** Plans the items at these paths as their records. */
-  public PausePart planRecords(Map<WantedPath, Engine> paths, PausePart earlier)
-      throws IOException, InterruptedException {
-    if (paths.isEmpty()) {
-      return earlier;
+  public void planRecords(Map<WantedPath, Engine> paths) throws IOException, InterruptedException {
+    if (!paths.isEmpty()) {
+      new RecordPlanner(this, paths).planAll();
     }
-    Set<String> settings = new HashSet<>();
-    paths.forEach((path, engine) -> {
-      if (ItemTable.namesSettings(
-          engine.mount(), path.path().substring(engine.fullPath().length()))) {
-        settings.add(path.path());
-      }
-    });
-    return earlier.plus(new RecordPlanner(this, paths, earlier).planAll(settings));
   }
 
   /** Plans those items at these paths that records bring back more exactly than the API. */
-  public PausePart planWhereApiIsNotExact(Map<WantedPath, Engine> paths, PausePart earlier)
+  public void planWhereApiIsNotExact(Map<WantedPath, Engine> paths)
       throws IOException, InterruptedException {
     Map<WantedPath, Engine> mounted = new LinkedHashMap<>();
-    Map<Engine, List<WantedPath>> ofIdentities = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Engine> path : paths.entrySet()) {
       Engine engine = path.getValue();
       if (presentEngines()
@@ -100,19 +113,11 @@ public final class PausePlanner {
           .filter(now -> now.namespace().equals(engine.namespace()))
           .isPresent()) {
         mounted.put(path.getKey(), engine);
-        if (engine.mount().rootType().equals("identity")) {
-          ofIdentities.computeIfAbsent(engine, _ -> new ArrayList<>()).add(path.getKey());
-        }
       }
     }
-    PausePart all =
-        mounted.isEmpty()
-            ? earlier
-            : earlier.plus(new RecordPlanner(this, mounted, earlier).planWhereApiIsNotExact());
-    for (Map.Entry<Engine, List<WantedPath>> engine : ofIdentities.entrySet()) {
-      all = all.plus(new IdentityPlanner(this, engine.getKey(), engine.getValue()).plan(all));
+    if (!mounted.isEmpty()) {
+      new RecordPlanner(this, mounted).planWhereApiIsNotExact();
     }
-    return all;
   }
 
   public PresentCluster present() throws IOException, InterruptedException {
@@ -128,29 +133,5 @@ public final class PausePlanner {
 
   public Engines presentEngines() throws IOException, InterruptedException {
     return present().engines();
-  }
-
-  public ReferenceIndex oldIds() throws IOException {
-    if (oldIds == null) {
-      oldIds = new ReferenceIndex(snapshot);
-    }
-    return oldIds;
-  }
-
-  public ReferenceIndex presentIds() throws IOException, InterruptedException {
-    if (presentIds == null) {
-      presentIds = new ReferenceIndex(presentEngines());
-    }
-    return presentIds;
-  }
-
-  /**
-   * Returns the names of the older snapshot. With them, items of moved engines keep their paths.
-   */
-  RecordNames names() throws IOException {
-    if (names == null) {
-      names = new RecordNames(snapshot.snapshot());
-    }
-    return names;
   }
 }

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.recover.records;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,20 +14,22 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.merge.Successors;
+import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.write.compare.ApiLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
-import vaultsnapshot.recovery.write.compare.PkiAddresses;
 import vaultsnapshot.recovery.write.compare.RecordComparison;
-import vaultsnapshot.recovery.write.compare.TransitSettings;
 import vaultsnapshot.recovery.write.pause.MergedItem;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
@@ -43,8 +44,11 @@ final class RecordPlanner {
 
   private final PausePlanner pause;
   private final RecoveryRequest request;
-  private final PausePartBuilder part;
+  private final Findings findings;
+  private final Map<WantedPath, Engine> paths;
   private final Selection selection;
+
+  /** Those of the older snapshot. With them, items of moved engines keep their paths. */
   private final RecordNames names;
 
   /** The engines to search, by their folders. */
@@ -52,9 +56,6 @@ final class RecordPlanner {
 
   private final Map<String, StoredItem> old = new LinkedHashMap<>();
   private final Map<String, StoredItem> now = new LinkedHashMap<>();
-
-  /** The present items that are stored by their IDs, by their names and by their keys. */
-  private final Map<String, StoredItem> rivals = new HashMap<>();
 
   /** What the cluster has at the keys of the old records. */
   private final Map<String, byte[]> presentRecords = new HashMap<>();
@@ -64,13 +65,13 @@ final class RecordPlanner {
   /**
    * @param paths each with its engine
    */
-  RecordPlanner(PausePlanner pause, Map<WantedPath, Engine> paths, PausePart earlier)
-      throws IOException {
+  RecordPlanner(PausePlanner pause, Map<WantedPath, Engine> paths) throws IOException {
     this.pause = pause;
     this.request = pause.request;
-    this.part = new PausePartBuilder(pause, earlier);
+    this.findings = pause.findings;
+    this.paths = paths;
     this.selection = request.selection().with(paths.keySet());
-    this.names = pause.names();
+    this.names = new RecordNames(pause.snapshot.snapshot());
     Set<String> folders = new HashSet<>();
     paths.values().forEach(engine -> folders.addAll(pause.snapshot.storesOf(engine)));
     for (Engine engine : pause.snapshot.all()) {
@@ -80,20 +81,23 @@ final class RecordPlanner {
     }
   }
 
-  /**
-   * Plans all items. The cluster is only read if the snapshot has any.
-   *
-   * @param settings those of the paths that name settings, which exist also without a record
-   */
-  PausePart planAll(Set<String> settings) throws IOException, InterruptedException {
+  /** Plans all items. The cluster is only read if the snapshot has any. */
+  void planAll() throws IOException, InterruptedException {
+    // Settings exist also without a record.
+    Set<String> settings = new HashSet<>();
+    paths.forEach((path, engine) -> {
+      if (ItemTable.namesSettings(
+          engine.mount(), path.path().substring(engine.fullPath().length()))) {
+        settings.add(path.path());
+      }
+    });
     List<StoredItem> wanted = readOld();
     for (WantedPath folder : selection.paths()) {
       if (folder.isFolder()
-          && part.findings.isFound(folder)
+          && findings.isFound(folder)
           && wanted.stream()
               .noneMatch(item -> item.path().startsWith(folder.path()) && canGoBack(item))) {
-        part.findings.refuse(
-            folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
+        findings.refuse(folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
       }
     }
     // A salt is refused whatever the cluster has.
@@ -110,18 +114,17 @@ final class RecordPlanner {
       plan(compared);
     }
     for (String path : settings) {
-      part.findings.markFound(selection, path);
-      if (!part.hasCompared(path)) {
-        part.add(path, Difference.SAME, true, ReferenceChange.NONE, false);
+      findings.markFound(selection, path);
+      if (!findings.isInPause(path)) {
+        findings.add(path, Difference.SAME, true, ReferenceChange.NONE);
       }
     }
-    return part.build();
   }
 
   /**
    * Plans only the items that Vault's API can't bring back exactly, and leaves the others to it.
    */
-  PausePart planWhereApiIsNotExact() throws IOException, InterruptedException {
+  void planWhereApiIsNotExact() throws IOException, InterruptedException {
     List<StoredItem> wanted = readOld();
     readPresent();
     // The roles and settings of a PKI engine name its CAs, so they take the same way.
@@ -135,7 +138,6 @@ final class RecordPlanner {
         wanted.stream()
             .filter(item -> !hasApi(item) || withCas.contains(engineOf(item)) || needsRecords(item))
             .toList());
-    return part.build();
   }
 
   private boolean hasApi(StoredItem item) {
@@ -147,17 +149,9 @@ final class RecordPlanner {
     if (present == null || present.main().isEmpty()) {
       return false;
     }
-    if (!item.source().isTransitKey()) {
-      return setsAddresses(present, item.fields());
-    }
-    return isCreatedAgain(item, present)
+    return item.source().isTransitKey() && !item.isSameItemAs(present)
         ? request.oldCredentials().contains(item.path())
-        : !TransitSettings.toSwitchOff(item.fields(), present.fields()).isEmpty();
-  }
-
-  private static boolean setsAddresses(StoredItem present, JsonObject old) {
-    return present.source().name().equals(PkiAddresses.NAME)
-        && !PkiAddresses.toUnset(old, present.fields()).isEmpty();
+        : ApiLimits.needsPause(item.source(), item.fields(), present.fields());
   }
 
   /** Returns the wanted items of the older snapshot that nothing has compared yet. */
@@ -172,8 +166,8 @@ final class RecordPlanner {
     List<StoredItem> wanted = new ArrayList<>();
     for (StoredItem item : old.values()) {
       if (isWanted(item.path(), item.source())) {
-        part.findings.markFound(selection, item.path());
-        if (!part.hasCompared(item.path())) {
+        findings.markFound(selection, item.path());
+        if (!findings.isInPause(item.path())) {
           wanted.add(item);
         }
       }
@@ -182,7 +176,7 @@ final class RecordPlanner {
   }
 
   private boolean isWanted(String path, RecordName name) {
-    return part.findings.wants(selection, path)
+    return findings.wants(selection, path)
         && (!name.type().isOnlyByName() || selection.names(path));
   }
 
@@ -201,12 +195,6 @@ final class RecordPlanner {
                     || selection.contains(path)
                     || name.type().form().isStoredById()
                     || CaRecords.isNeeded(name)));
-    for (StoredItem item : now.values()) {
-      if (item.main().isPresent() && item.source().type().form().isStoredById()) {
-        rivals.put(item.main().get().nameKey(), item);
-        CaRecords.materialOf(item).ifPresent(material -> rivals.put(material, item));
-      }
-    }
   }
 
   private void plan(List<StoredItem> wanted) throws IOException, InterruptedException {
@@ -215,15 +203,16 @@ final class RecordPlanner {
     for (StoredItem item : wanted) {
       items.put(item.id(), item);
       for (StoredItem needed : cas.neededBy(item)) {
-        if (!selection.excludes(needed.path()) && !part.hasCompared(needed.path())) {
+        if (!selection.excludes(needed.path()) && !findings.isInPause(needed.path())) {
           items.put(needed.id(), needed);
           broughtAlong.add(needed.id());
         }
       }
     }
+    Successors successors = new Successors(old, now);
     for (StoredItem item : items.values()) {
       if (canGoBack(item)) {
-        plan(item, broughtAlong.contains(item.id()));
+        plan(item, successors, broughtAlong.contains(item.id()));
       } else if (item.records().keySet().stream()
           .anyMatch(key -> !Arrays.equals(item.records().get(key), presentRecords.get(key)))) {
         // In a folder, salts and the like count only if they differ, as in 'diff'.
@@ -234,9 +223,9 @@ final class RecordPlanner {
       boolean wasUnset =
           item.main().isPresent() && item.isSettings() && !old.containsKey(item.id());
       if (wasUnset
-          && (!hasApi(item) || setsAddresses(item, Json.of()))
+          && (!hasApi(item) || ApiLimits.needsPause(item.source(), Json.of(), item.fields()))
           && isWanted(item.path(), item.source())
-          && !part.hasCompared(item.path())) {
+          && !findings.isInPause(item.path())) {
         planDefaults(item);
       }
     }
@@ -247,7 +236,7 @@ final class RecordPlanner {
   }
 
   private void refuseFixed(StoredItem item) {
-    part.refuse(
+    refuse(
         item.path(),
         "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
             + ONLY_WHOLE);
@@ -257,46 +246,38 @@ final class RecordPlanner {
     return Objects.requireNonNull(engines.get(item.source().folder()));
   }
 
-  private static boolean isCreatedAgain(StoredItem item, StoredItem present) {
-    return present.main().isPresent() && !item.isSameItemAs(present);
-  }
-
   /** Plans settings that had their defaults in the older snapshot. */
   private void planDefaults(StoredItem present) throws IOException, InterruptedException {
-    part.findings.markFound(selection, present.path());
+    findings.markFound(selection, present.path());
     RecordComparison comparison =
         new RecordComparison(Optional.empty(), Optional.of(present), false);
     decide(present, comparison, comparison.difference(), List.of());
   }
 
-  private void plan(StoredItem item, boolean isBroughtAlong)
+  private void plan(StoredItem item, Successors successors, boolean isBroughtAlong)
       throws IOException, InterruptedException {
-    Optional<StoredItem> present = Optional.ofNullable(now.get(item.id()));
-    Optional<StoredItem> namesake =
-        Optional.ofNullable(rivals.get(item.main().orElseThrow().nameKey()))
-            .filter(other -> !other.id().equals(item.id()));
-    Optional<StoredItem> imported = CaRecords.materialOf(item).map(rivals::get);
-    boolean isNameTaken = namesake.isPresent() && !namesake.equals(imported);
-    if (present.isEmpty()) {
-      present = imported.or(() -> namesake);
-    }
-    boolean oldCredentials = request.oldCredentials().contains(item.path());
-    // A key can have encrypted or signed something, so it never loses its name.
-    boolean mayTakeName =
+    Optional<StoredItem> present = successors.inPlaceOf(item);
+    Optional<StoredItem> namesake = successors.namesakeOf(item);
+    // Another key can have encrypted or signed something, so it never loses its name.
+    boolean givesWay =
         namesake.equals(present)
-            && !old.containsKey(present.map(StoredItem::id).orElse(""))
-            && !item.source().type().isKey();
-    if (isNameTaken && !mayTakeName) {
-      part.refuse(
+            && namesake
+                .filter(other ->
+                    !item.source().type().isKey() || CaRecords.haveSameMaterial(item, other))
+                .isPresent();
+    if (namesake.isPresent() && !givesWay) {
+      refuse(
           item.path(),
           "It was created again, or another one has its name now. Rename that one first.");
       return;
     }
     if (present.isPresent() && CaRecords.isRevokedSince(item, present.get())) {
-      part.refuse(item.path(), "It was revoked since, and no revocation is lifted.");
+      refuse(item.path(), "It was revoked since, and no revocation is lifted.");
       return;
     }
-    RecordComparison comparison = new RecordComparison(Optional.of(item), present, oldCredentials);
+    RecordComparison comparison =
+        new RecordComparison(
+            Optional.of(item), present, request.oldCredentials().contains(item.path()));
     Difference difference = comparison.difference();
     if (isBroughtAlong && item.isSettings()) {
       difference = Difference.MISSING;
@@ -321,7 +302,7 @@ final class RecordPlanner {
     Engine engine = engineOf(item);
     Optional<Engine> live = pause.presentEngines().byUuid(engine.uuid());
     if (live.isEmpty() || !live.get().namespace().equals(engine.namespace())) {
-      part.refuse(
+      refuse(
           path,
           live.isPresent()
               ? "Its engine is in another namespace now. Move that back first."
@@ -330,7 +311,7 @@ final class RecordPlanner {
       return;
     }
     if (comparison.takesFromOthers(presentRecords)) {
-      part.refuse(path, "Another role has its role ID now. Give that one another role ID first.");
+      refuse(path, RecordComparison.ROLE_ID_TAKEN);
       return;
     }
     Difference difference = planned;
@@ -340,17 +321,13 @@ final class RecordPlanner {
               difference.state(),
               List.of("its engine is at %s now".formatted(request.show(live.get().fullPath()))));
     }
-    String shown = request.show(path);
-    MergedItem merged =
-        new MergedItem(
-            shown,
-            live.get(),
-            item.source().name(),
-            comparison.login(engine.mount()),
-            comparison.hasOldCredentials(),
-            comparison.changes(shown, engine.uuid()),
-            List.of());
-    part.add(path, difference, selection.names(path), comparison.references(engine), hasApi(item));
-    part.items.put(path, PauseContent.of(merged, alongside));
+    MergedItem merged = MergedItem.of(request.show(path), live.get(), item, comparison);
+    findings.add(path, difference, selection.names(path), comparison.references(engine));
+    findings.putInPause(path, PauseContent.of(merged, alongside), hasApi(item));
+  }
+
+  private void refuse(String path, String reason) {
+    findings.refuse(path, reason);
+    findings.putInPause(path, PauseContent.NOTHING, false);
   }
 }

@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import com.google.gson.JsonObject;
+import java.util.Map;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
 /**
@@ -12,6 +14,14 @@ public final class Alias {
 
   Alias(ProtobufMessage stored) {
     this.stored = stored;
+  }
+
+  /** Reads an alias as the API shows it. */
+  static Alias fromApi(JsonObject shown) {
+    return new Alias(
+        Identity.texts(shown, Map.of("id", 1, "canonical_id", 2, "mount_accessor", 4, "name", 7))
+            .withMessages(12, Identity.pairs(Json.objectOrEmpty(shown, "custom_metadata")))
+            .withFlag(13, Json.flag(shown, "local").orElse(false)));
   }
 
   ProtobufMessage stored() {

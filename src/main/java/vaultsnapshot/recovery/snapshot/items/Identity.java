@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
@@ -52,6 +52,49 @@ public final class Identity {
   public static Identity group(ProtobufMessage stored) {
     boolean isExternal = stored.text(12).equals("external");
     return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, stored);
+  }
+
+  /** Reads an entity or group as the API shows it. That has no MFA secrets. */
+  public static Identity fromApi(JsonObject shown) {
+    List<ProtobufMessage> metadata = pairs(Json.objectOrEmpty(shown, "metadata"));
+    List<String> policies = Json.texts(shown, "policies");
+    if (!shown.has("type")) {
+      return entity(
+              texts(shown, Map.of("id", 2, "name", 3))
+                  .withMessages(4, metadata)
+                  .withTexts(8, policies)
+                  .withFlag(11, Json.flag(shown, "disabled").orElse(false)))
+          .withAliases(Json.objects(shown, "aliases").stream().map(Alias::fromApi));
+    }
+    return group(
+            texts(shown, Map.of("id", 1, "name", 2, "type", 12))
+                .withTexts(3, policies)
+                .withMessages(6, metadata))
+        .withParents(Json.texts(shown, "parent_group_ids"))
+        .withMembers(Json.texts(shown, "member_entity_ids"))
+        .withAliases(
+            Json.object(shown, "alias")
+                .filter(alias -> !alias.isEmpty())
+                .map(Alias::fromApi)
+                .stream());
+  }
+
+  /**
+   * @param numbers those of the message's fields, by their names in the API
+   */
+  static ProtobufMessage texts(JsonObject shown, Map<String, Integer> numbers) {
+    ProtobufMessage message = ProtobufMessage.empty();
+    for (Map.Entry<String, Integer> field : numbers.entrySet()) {
+      message =
+          message.withTexts(field.getValue(), Json.text(shown, field.getKey()).stream().toList());
+    }
+    return message;
+  }
+
+  static List<ProtobufMessage> pairs(JsonObject map) {
+    return map.keySet().stream()
+        .map(key -> texts(map, Map.of(key, 2)).withTexts(1, List.of(key)))
+        .toList();
   }
 
   static Identity localAlias(ProtobufMessage stored) {
@@ -133,6 +176,12 @@ public final class Identity {
     };
   }
 
+  /** Returns its {@link #path}, and those of its local aliases. */
+  public Stream<String> itemPaths() {
+    return Stream.concat(
+        Stream.of(path()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
+  }
+
   /** Returns its path below {@code identity/} by its ID. */
   public String idPath() {
     return (isEntity() ? "entity/id/" : "group/id/") + id();
@@ -149,7 +198,7 @@ public final class Identity {
   }
 
   /** Returns all that its aliases may not share with others: their logins and their IDs. */
-  public List<String> aliasKeys() {
+  List<String> aliasKeys() {
     return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
 
@@ -183,15 +232,34 @@ public final class Identity {
     return withAliases(Stream.concat(others, Stream.of(alias)));
   }
 
-  /** Returns it without the aliases of another one, and without the note that both were merged. */
-  public Identity withoutAliasesOf(Identity owner) {
-    Set<String> ids = owner.aliases().stream().map(Alias::id).collect(Collectors.toSet());
-    Identity rest =
-        withAliases(
+  /**
+   * Returns it with other IDs for itself, its members and its parents, also after {@link #forApi}.
+   */
+  public Identity withIds(UnaryOperator<String> ids) {
+    List<String> own = List.of(ids.apply(id()));
+    return with(stored.withTexts(isEntity() ? 2 : 1, own))
+        .withMembers(storedMembers().stream().map(ids).toList())
+        .withParents(parents().stream().map(ids).toList())
+        .withAliases(
             aliases().stream()
-                .filter(alias -> !ids.contains(alias.id()))
-                .filter(alias -> !owner.loginKeys().contains(loginKey(alias))));
-    return rest.withMergedIds(mergedIds().stream().filter(id -> !id.equals(owner.id())).toList());
+                .map(alias ->
+                    new Alias(
+                        alias
+                            .stored()
+                            .withTexts(2, own)
+                            .withTexts(1, List.of(alias.id().replace(id(), own.getFirst()))))));
+  }
+
+  /**
+   * Returns what the API can write of it. That is no MFA secret and no ID of an alias, so the owner
+   * and the login identify each alias.
+   */
+  public Identity forApi() {
+    return withMfaSecrets(Map.of())
+        .withAliases(
+            aliases().stream()
+                .map(alias ->
+                    new Alias(alias.stored().withTexts(1, List.of(id() + " " + alias.login())))));
   }
 
   public Identity withoutAlias(String id) {
@@ -328,7 +396,7 @@ public final class Identity {
   }
 
   /** Returns whether two states have the same aliases, but under other IDs. */
-  static boolean hasOtherAliasIds(ItemPart one, ItemPart other) {
+  public static boolean hasOtherAliasIds(ItemPart one, ItemPart other) {
     return one.fields().get("aliases").equals(other.fields().get("aliases"))
         && !one.fields().get(ALIAS_IDS).equals(other.fields().get(ALIAS_IDS));
   }

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
@@ -96,6 +98,11 @@ public final class IdentityStore {
     return identity.withMembers(members);
   }
 
+  /** Returns the store with a changed form of each entity and group. */
+  public IdentityStore map(UnaryOperator<Identity> change) {
+    return of(byId.values().stream().map(change).toList());
+  }
+
   public Collection<Identity> all() {
     return Collections.unmodifiableCollection(byId.values());
   }
@@ -110,7 +117,7 @@ public final class IdentityStore {
   }
 
   /** Returns the owner of one of {@link Identity#aliasKeys}. */
-  public Optional<Identity> withAlias(String key) {
+  private Optional<Identity> withAlias(String key) {
     return Optional.ofNullable(byAlias.get(key));
   }
 
@@ -122,6 +129,14 @@ public final class IdentityStore {
     return listedBy.getOrDefault(identity.id(), List.of()).stream()
         .filter(group -> !identity.isEntity() || group.kind() == Identity.Kind.INTERNAL_GROUP)
         .toList();
+  }
+
+  /** Returns the other ends of all its memberships. */
+  public Set<Identity> linkedTo(Identity identity) {
+    Set<Identity> linked = new LinkedHashSet<>(groupsNaming(identity));
+    Stream.concat(identity.members().stream(), identity.parents().stream())
+        .forEach(id -> get(id).ifPresent(linked::add));
+    return linked;
   }
 
   /** Returns the policies that an entity has by itself and through all of its groups. */

@@ -160,6 +160,14 @@ public final class ProtobufMessage {
     return with(field, messages.stream().map(ProtobufMessage::toBytes).toList());
   }
 
+  /** Returns a copy in which a field is true or false. */
+  public ProtobufMessage withFlag(int number, boolean value) {
+    ByteArrayOutputStream copy = copyOf(field -> field != number);
+    writeNumber(copy, number << 3);
+    writeNumber(copy, value ? 1 : 0);
+    return parse(copy.toByteArray());
+  }
+
   /** Returns a copy in which a field is as in another message. */
   public ProtobufMessage withFieldOf(ProtobufMessage other, int number) {
     ByteArrayOutputStream copy = copyOf(field -> field != number);

@@ -2,65 +2,79 @@ package vaultsnapshot.recovery.undo.plan;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.write.api.LiveSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /** Describes the writes that the API always makes exactly: KV secrets, settings and quotas. */
 final class ApiRoute {
-  private ApiRoute() {}
+  private final Engines fresh;
 
-  static PlannedWrite plan(Wanted.KvSecret secret) {
-    Optional<SecretState> readable = secret.expected().filter(now -> now.hash().isPresent());
+  /** The settings that KV engines have when they get their secrets, by their UUIDs. */
+  private final Map<String, JsonObject> engineSettings = new HashMap<>();
+
+  ApiRoute(Engines fresh, List<Wanted> all) {
+    this.fresh = fresh;
+    for (Wanted write : all) {
+      if (write instanceof Wanted.Settings settings
+          && settings.type().form() == RecordType.Form.KV_SETTINGS) {
+        engineSettings.put(settings.engine().uuid(), settings.wanted());
+      }
+    }
+  }
+
+  PlannedWrite plan(Wanted.KvSecret secret) throws IOException {
+    Optional<SecretState> now = secret.expected();
+    Optional<SecretState> readable = now.filter(state -> state.hash().isPresent());
+    SecretLimits limits =
+        new SecretLimits(
+            now.map(SecretState::settings).orElse(Json.of()),
+            secret.settings(),
+            settingsOf(secret.engine()));
     List<String> remarks = new ArrayList<>();
     if (secret.getsOldValue() && readable.isPresent()) {
-      remarks.addAll(changedEntries(readable.get().entryHashes(), secret.old().entryHashes()));
+      remarks.addAll(
+          SecretLimits.changedEntries(
+              readable.get().entryHashes(), secret.old().entryHashes(), Integer::equals));
       if (readable.get().hasEnd() && !secret.old().hasEnd()) {
         remarks.add("replace the present version, which Vault would delete");
       }
-      if (keepsOnlyOneVersion(secret, readable.get())) {
-        remarks.add("this can't be undone");
+      if (readable.get().version() == 0 || limits.keepsOneVersion()) {
+        remarks.add(SecretLimits.LOSES_VALUE);
       }
     }
-    secret
-        .expected()
-        .ifPresent(
-            now -> remarks.addAll(steps(SecretState.FIELDS, now.settings(), secret.settings())));
-    if (secret.getsOldValue()) {
-      LiveSecret.deletion(secret.settings(), Json.of()).ifPresent(remarks::add);
+    if (now.isPresent()) {
+      remarks.addAll(steps(SecretState.FIELDS, now.get().settings(), secret.settings()));
+      limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
+    } else if (!secret.getsOldValue()) {
+      remarks.add(SecretLimits.ONLY_METADATA);
     }
-    return PlannedWrite.simple(secret, secret.getsOldValue() && readable.isEmpty(), remarks);
+    limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
+    return PlannedWrite.simple(
+        secret, now.isEmpty() || (secret.getsOldValue() && readable.isEmpty()), remarks);
   }
 
-  private static boolean keepsOnlyOneVersion(Wanted.KvSecret secret, SecretState now) {
-    return now.version() == 0
-        || Stream.of(now.settings(), secret.settings())
-            .anyMatch(
-                settings -> Json.wholeNumber(settings, "max_versions").equals(Optional.of(1L)));
-  }
-
-  private static List<String> changedEntries(Map<String, Integer> now, Map<String, Integer> old) {
-    Set<String> names = new TreeSet<>(now.keySet());
-    names.addAll(old.keySet());
-    names.removeIf(name -> Objects.equals(now.get(name), old.get(name)));
-    return names.stream()
-        .map(name ->
-            (!now.containsKey(name) ? "add " : old.containsKey(name) ? "change " : "remove ")
-                + name)
-        .toList();
+  private JsonObject settingsOf(Engine engine) throws IOException {
+    if (!engineSettings.containsKey(engine.uuid())) {
+      engineSettings.put(
+          engine.uuid(), new KvSecrets(fresh.home(engine)).engineSettings(engine.mount()));
+    }
+    return engineSettings.getOrDefault(engine.uuid(), Json.of());
   }
 
   static PlannedWrite plan(Wanted.Settings settings) {

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.undo.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.pause.PauseContent;
-import vaultsnapshot.recovery.write.references.ReferenceChange;
+import vaultsnapshot.recovery.write.references.IdIndexes;
 
 /**
  * Plans engines and login methods. A deleted one comes back in the pause, with its records as they
@@ -48,7 +47,7 @@ final class EngineRoute {
     return PlannedWrite.simple(move, false, List.of(remark));
   }
 
-  PlannedWrite plan(Wanted.WholeEngine wanted) throws IOException {
+  PlannedWrite plan(Wanted.WholeEngine wanted) throws IOException, InterruptedException {
     Engine original = wanted.original();
     List<EngineItem> leftOut = findLeftOut(wanted);
     List<String> remarks = new ArrayList<>();
@@ -57,12 +56,12 @@ final class EngineRoute {
             ? "as a whole"
             : "without the items that you haven't chosen (%d)".formatted(leftOut.size()));
     Map<String, String> movedAside = new HashMap<>();
-    Set<String> removedIds = new HashSet<>();
+    List<Engine> replaced = new ArrayList<>();
     if (wanted.successor().isPresent()) {
       Engine successor = wanted.successor().get().engine();
       remarks.add("created again");
       if (wanted.successor().get().isNewAndEmpty()) {
-        removedIds.addAll(ids.present().idsIn(successor));
+        replaced.add(successor);
         remarks.add(
             "it replaces the present, empty engine (%s)".formatted(successor.mount().type()));
       } else if (mayMoveAside(successor)) {
@@ -78,10 +77,15 @@ final class EngineRoute {
             movedAside,
             List.of(),
             List.of());
-    ReferenceChange references =
-        ReferenceChange.NONE.withOwnIds(removedIds, ids.old().idsIn(original));
+
     return new PlannedWrite(
-        wanted, true, original.mount().isLogin(), remarks, content, references, List.of());
+        wanted,
+        true,
+        original.mount().isLogin(),
+        remarks,
+        content,
+        ids.ofEngine(original, replaced),
+        List.of());
   }
 
   /** A part of an engine comes back as the whole engine would, only without the other items. */

@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.CaRecords;
@@ -19,10 +18,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.api.ApiForms;
+import vaultsnapshot.recovery.write.compare.ApiLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
-import vaultsnapshot.recovery.write.compare.PkiAddresses;
 import vaultsnapshot.recovery.write.compare.RecordComparison;
-import vaultsnapshot.recovery.write.compare.TransitSettings;
 import vaultsnapshot.recovery.write.pause.MergedItem;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 
@@ -64,7 +62,7 @@ final class ItemRoute {
     List<String> refusals = new ArrayList<>(difference.problems());
     if (item.source().type().form() == RecordType.Form.APP_ROLE
         && records.takesFromOthers(fresh.snapshot().getAll(item.records().keySet()))) {
-      refusals.add("Another role has its role ID now. Give that one another role ID first.");
+      refusals.add(RecordComparison.ROLE_ID_TAKEN);
     }
     boolean comesBack =
         difference.state() == Difference.State.MISSING
@@ -89,36 +87,25 @@ final class ItemRoute {
     }
     JsonObject now = wanted.expected().get().fields();
     JsonObject old = wanted.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
-    if (item.source().isTransitKey()) {
-      return !wanted.oldCredentials() && TransitSettings.toSwitchOff(old, now).isEmpty();
-    }
-    return !item.source().name().equals(PkiAddresses.NAME)
-        || PkiAddresses.toUnset(old, now).isEmpty();
+    return !(item.source().isTransitKey() && wanted.oldCredentials())
+        && !ApiLimits.needsPause(item.source(), old, now);
   }
 
   private PauseContent inPause(Wanted.Item wanted, String shown, RecordComparison records)
       throws IOException {
     Engine engine = wanted.engine();
 
-    MergedItem merged =
-        new MergedItem(
-            shown,
-            engine,
-            wanted.inEitherState().source().name(),
-            records.login(engine.mount()),
-            records.hasOldCredentials(),
-            records.changes(shown, engine.uuid()),
-            List.of());
+    MergedItem merged = MergedItem.of(shown, engine, wanted.inEitherState(), records);
     return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), shown, engine.uuid()));
   }
 
   /** A key can have encrypted or signed something, so it is kept, unless it is the same key. */
   private static boolean displacesKey(Wanted.Item wanted) {
-    Optional<String> material = CaRecords.materialOf(wanted.inEitherState());
+
     return wanted.inEitherState().source().type().isKey()
         && wanted.oldCredentials()
         && wanted.expected().isPresent()
-        && (material.isEmpty() || !material.equals(CaRecords.materialOf(wanted.expected().get())));
+        && !CaRecords.haveSameMaterial(wanted.inEitherState(), wanted.expected().get());
   }
 
   private String freeName(StoredItem present) throws IOException {

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.undo.plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,15 @@ import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityRemarks;
+import vaultsnapshot.recovery.write.Obstacles;
+import vaultsnapshot.recovery.write.OwnToken;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.references.IdIndexes;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
 
@@ -44,7 +52,7 @@ public final class UndoPlanner {
   }
 
   public UndoPlan plan() throws IOException, InterruptedException {
-    return planWithout(List.of(), new IdIndexes(first, cluster.engines()));
+    return planWithout(List.of(), new IdIndexes(first, cluster::engines));
   }
 
   /** Other writes can depend on a refused one, so each refusal starts a new merge. */
@@ -65,14 +73,38 @@ public final class UndoPlanner {
         merge.plus(refused).leftovers(),
         findWarnings(writes, references),
         pause,
-        new Obstacles(cluster, choice.namespace()).find(writes, pause));
+        writes.isEmpty() ? Map.of() : findObstacles(writes, pause));
   }
 
-  private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids) throws IOException {
+  private Map<String, String> findObstacles(List<PlannedWrite> writes, PauseContent pause)
+      throws IOException, InterruptedException {
+    List<IdentityChange> identities = new ArrayList<>();
+    Set<String> replaced = new HashSet<>();
+    Set<String> revoking = new HashSet<>();
+    for (PlannedWrite write : writes) {
+      switch (write.wanted()) {
+        case Wanted.EntityOrGroup each -> identities.add(each.asChange(""));
+        case Wanted.Item item when item.expected().isPresent() -> replaced.add(write.path().text());
+        case Wanted.Move move -> revoking.add(move.expected().uuid());
+        case Wanted.WholeEngine engine ->
+            engine.successor().ifPresent(successor -> revoking.add(successor.uuid()));
+        default -> {}
+      }
+    }
+    OwnToken token = new OwnToken(cluster, identities, method -> revoking.contains(method.uuid()));
+    return Obstacles.find(cluster, pause, choice.namespace(), token, replaced::contains);
+  }
+
+  private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids)
+      throws IOException, InterruptedException {
     EngineRoute engines = new EngineRoute(first, cluster.engines(), choice, ids);
     ItemRoute items = new ItemRoute(cluster.engines(), states, choice.namespace());
-    IdentityRoute identities =
-        new IdentityRoute(first, cluster.engines(), states, wanted, choice.namespace());
+    IdentityRecords records =
+        new IdentityRecords(first, cluster.engines(), wanted, choice.namespace());
+    IdentityRemarks remarks =
+        new IdentityRemarks(
+            states, new RecordNames(first.snapshot()), new RecordNames(cluster.snapshot()));
+    ApiRoute api = new ApiRoute(cluster.engines(), wanted);
     List<PlannedWrite> writes = new ArrayList<>();
     for (Wanted write : wanted) {
       writes.add(
@@ -80,13 +112,34 @@ public final class UndoPlanner {
             case Wanted.WholeEngine engine -> engines.plan(engine);
             case Wanted.Move move -> engines.plan(move);
             case Wanted.Item item -> items.plan(item);
-            case Wanted.EntityOrGroup identity -> identities.plan(identity);
-            case Wanted.KvSecret secret -> ApiRoute.plan(secret);
+            case Wanted.EntityOrGroup identity -> plan(identity, records, remarks);
+            case Wanted.KvSecret secret -> api.plan(secret);
             case Wanted.Settings settings -> ApiRoute.plan(settings);
             case Wanted.Quota quota -> ApiRoute.plan(quota);
           });
     }
     return writes;
+  }
+
+  private static PlannedWrite plan(
+      Wanted.EntityOrGroup write, IdentityRecords records, IdentityRemarks texts) {
+    boolean givesAccess =
+        write.wanted().isPresent()
+            && (write.expected().isEmpty()
+                || write.oldMfaSecrets()
+                || (write.expected().get().isDisabled() && !write.wanted().get().isDisabled())
+                || texts.changesOf(write).stream().anyMatch(field -> !field.added().isEmpty()));
+    List<String> remarks =
+        new ArrayList<>(write.expected().isEmpty() ? List.of("with its old ID") : List.of());
+    remarks.addAll(texts.of(write));
+    return new PlannedWrite(
+        write,
+        write.expected().isEmpty(),
+        givesAccess,
+        remarks,
+        records.inPause(write),
+        IdentityRecords.referencesOf(List.of(write)),
+        List.of());
   }
 
   /** The result has the IDs of the items in the place of their paths. */
@@ -96,13 +149,11 @@ public final class UndoPlanner {
     writes.stream()
         .filter(write -> !write.references().isEmpty())
         .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
-    if (changes.isEmpty()) {
-      return new ReferenceCheck.Result(Map.of(), Map.of(), Map.of());
-    }
+
     return ReferenceCheck.run(
         changes,
-        ids.old(),
-        ids.present(),
+        ids,
+        Optional.empty(),
         new ReferenceCheck.Wording(
             path -> new FullPath(path).typedIn(choice.namespace()), _ -> "with its old ID"));
   }

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.undo.plan.PlannedWrite;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
 import vaultsnapshot.recovery.write.api.ApiForms;
 import vaultsnapshot.recovery.write.api.ChangedSincePlan;
+import vaultsnapshot.recovery.write.api.IdentityWrites;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.Products;
@@ -80,9 +81,7 @@ public final class ApiWrites {
       log.attempt(quota.item().path(), () -> write(quota));
     }
     // Groups and policies can take permissions from the command's own token, so they come last.
-    for (Wanted.EntityOrGroup identity : wanted(Wanted.EntityOrGroup.class)) {
-      log.attempt(identity.item().path(), () -> IdentityWrite.run(api, identity));
-    }
+    IdentityWrites.run(api, wanted(Wanted.EntityOrGroup.class), log);
     writeAll(bySystem.getOrDefault(true, List.of()));
     return log.failures();
   }

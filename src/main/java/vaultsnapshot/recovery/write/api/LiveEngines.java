@@ -64,6 +64,11 @@ public final class LiveEngines {
     return !list(namespace).isEmpty();
   }
 
+  /** Returns whether the cluster has a login method, or the token can't tell. */
+  public boolean mayHave(Engine method) throws IOException, InterruptedException {
+    return find(method).isPresent() || !seesLoginMethods(method.namespace());
+  }
+
   /** Returns whether the token sees all login methods of a namespace. */
   public boolean seesLoginMethods(String namespace) throws IOException, InterruptedException {
     return !read(namespace, "sys/auth").isEmpty();

@@ -3,15 +3,10 @@ package vaultsnapshot.recovery.write.api;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -24,7 +19,6 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
 /** A KV secret in the live cluster, as it was when this object was created. */
 public final class LiveSecret {
   public static final String DELETE_AFTER = "delete_version_after";
-  private static final long DEFAULT_VERSIONS = 10;
 
   /** The settings of a new secret. */
   private static final JsonObject NEW_METADATA =
@@ -87,6 +81,18 @@ public final class LiveSecret {
     return new LiveComparison(difference, () -> write(wanted, value));
   }
 
+  /**
+   * Compares it with a secret that has settings, but never had a version. A present value stays.
+   */
+  public LiveComparison compareWithoutValue(JsonObject settings) {
+    List<String> warning = limitsWith(settings).destruction(versions.count()).stream().toList();
+    return new LiveComparison(
+        hasMetadata()
+            ? compareSettings(settings).plus(State.DIFFERENT, warning)
+            : Difference.of(State.MISSING, List.of(SecretLimits.ONLY_METADATA)),
+        () -> write(settings, Optional.empty()));
+  }
+
   /** Returns whether KV v2 has its metadata, even if its newest version is deleted. */
   public boolean hasMetadata() {
     return metadata.isPresent();
@@ -126,13 +132,12 @@ public final class LiveSecret {
     if (metadata.isPresent()) {
       changes.addAll(compareSettings(wanted.settings()).remarks());
     }
-    if (destroysVersions(wanted)) {
-      changes.add("with this limit, the next write destroys older versions");
-    }
+    SecretLimits limits = limitsWith(wanted.settings());
+    limits.destruction(versions.count()).ifPresent(changes::add);
     if (hasValue(value, wanted)) {
       Optional<String> end =
           unwantedEnd(wanted).map(time -> "Vault will delete the current version at " + time);
-      if (end.isPresent() && changes.isEmpty() && newVersionsEnd(wanted).isPresent()) {
+      if (end.isPresent() && changes.isEmpty() && limits.deletion().isPresent()) {
         return Difference.of(State.SAME, List.of(end.get() + " (delete_version_after)"));
       }
       end.ifPresent(changes::add);
@@ -145,7 +150,7 @@ public final class LiveSecret {
         return Difference.because(advice.get());
       }
     }
-    newVersionsEnd(wanted).ifPresent(changes::add);
+    limits.deletion().ifPresent(changes::add);
     long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
     if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
       changes.add("version %d comes back as version 1".formatted(number));
@@ -153,9 +158,11 @@ public final class LiveSecret {
     if (value.isEmpty()) {
       return Difference.of(State.MISSING, changes).seeing(versions.current());
     }
-    changes.addAll(changedEntries(value.get(), wanted.data()));
-    if (keepsNoOldVersion(wanted)) {
-      changes.add("this can't be undone");
+    JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
+    changes.addAll(
+        SecretLimits.changedEntries(entries.asMap(), wanted.data().asMap(), this::isSame));
+    if (!engine.isVersioned() || limits.keepsOneVersion()) {
+      changes.add(SecretLimits.LOSES_VALUE);
       return Difference.of(State.LOSES_VALUE, changes)
           .seeing(value.get())
           .seeing(versions.current());
@@ -164,20 +171,6 @@ public final class LiveSecret {
         "to undo this later, run: vault kv rollback -version=%d %s"
             .formatted(versions.current(), quotedPath()));
     return Difference.of(State.DIFFERENT, changes).seeing(value.get());
-  }
-
-  private boolean destroysVersions(KvSecret wanted) {
-    long limit = Math.max(maxVersions(wanted.settings()), maxVersions(engineConfig));
-    return !wanted.settings().isEmpty()
-        && maxVersions(wanted.settings()) != maxVersions(metadata.orElse(NEW_METADATA))
-        && versions.count() > (limit == 0 ? DEFAULT_VERSIONS : limit);
-  }
-
-  /** The old limit of versions is written before the value. */
-  private boolean keepsNoOldVersion(KvSecret wanted) {
-    return !engine.isVersioned()
-        || Stream.of(metadata.orElse(NEW_METADATA), wanted.settings())
-            .anyMatch(own -> Math.max(maxVersions(own), maxVersions(engineConfig)) == 1);
   }
 
   /** Returns when Vault will delete the present version, if the snapshot's version had no end. */
@@ -192,12 +185,10 @@ public final class LiveSecret {
         : versions.deletionTime(versions.current());
   }
 
-  /** Says whether Vault deletes a version that {@link #write} adds. */
-  private Optional<String> newVersionsEnd(KvSecret wanted) {
-    // A secret of KV v1 has no settings, so the present ones stay.
-    return deletion(
-        wanted.settings().isEmpty() ? metadata.orElse(NEW_METADATA) : wanted.settings(),
-        engineConfig);
+  /** A secret of KV v1 has no settings, so the present ones stay. */
+  private SecretLimits limitsWith(JsonObject wanted) {
+    JsonObject present = metadata.orElse(NEW_METADATA);
+    return new SecretLimits(present, wanted.isEmpty() ? present : wanted, engineConfig);
   }
 
   /** Returns the present value, or nothing if there is none or if it is deleted. */
@@ -245,37 +236,6 @@ public final class LiveSecret {
     return new JsonItem(wanted, SETTINGS).differenceTo(live, State.DIFFERENT);
   }
 
-  /** Names the entries of the value, which are secret. Unlike settings, none of them is unset. */
-  private List<String> changedEntries(JsonElement value, JsonObject wanted) {
-    JsonObject live = value instanceof JsonObject entries ? entries : new JsonObject();
-    Set<String> keys = new TreeSet<>(live.keySet());
-    keys.addAll(wanted.keySet());
-    List<String> changes = new ArrayList<>();
-    for (String key : keys) {
-      if (!live.has(key)) {
-        changes.add("add " + key);
-      } else if (!wanted.has(key)) {
-        changes.add("remove " + key);
-      } else if (!isSame(live.get(key), wanted.get(key))) {
-        changes.add("change " + key);
-      }
-    }
-    return changes;
-  }
-
-  private static long maxVersions(JsonObject settings) {
-    return Json.wholeNumber(settings, "max_versions").orElse(0L);
-  }
-
-  /** Says after which time Vault deletes a new version: the shorter one of both settings. */
-  public static Optional<String> deletion(JsonObject own, JsonObject engineConfig) {
-    return Stream.of(own, engineConfig)
-        .flatMap(settings -> Json.text(settings, DELETE_AFTER).stream())
-        .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
-        .min(Comparator.comparing(time -> Duration.parse("PT" + time)))
-        .map("Vault will delete it after "::concat);
-  }
-
   /**
    * Returns how to bring back the version that was the newest at {@code time}, if Vault still has
    * it. This needs no snapshot. Only a snapshot can show that nothing differs, because the settings
@@ -300,7 +260,7 @@ public final class LiveSecret {
     if (!undelete && !rollback) {
       return Optional.empty();
     }
-    if (deletion(metadata.orElse(NEW_METADATA), engineConfig).isPresent()) {
+    if (limitsWith(Json.of()).deletion().isPresent()) {
       // Vault would delete the version again, and its commands don't say so.
       return Optional.empty();
     }
@@ -322,7 +282,8 @@ public final class LiveSecret {
     boolean needsVersion =
         !engine.isVersioned()
             || !hasValue(comparedValue, wanted)
-            || (unwantedEnd(wanted).isPresent() && newVersionsEnd(wanted).isEmpty());
+            || (unwantedEnd(wanted).isPresent()
+                && limitsWith(wanted.settings()).deletion().isEmpty());
     write(wanted.settings(), Optional.of(wanted).filter(_ -> needsVersion));
   }
 
@@ -341,7 +302,7 @@ public final class LiveSecret {
     // The settings come first, because they limit how long the new version stays.
     Optional<VaultException> refused = Optional.empty();
     try {
-      if (!hasSettings(settings)) {
+      if (!hasSettings(settings) || (metadata.isEmpty() && value.isEmpty())) {
         writeSettings(settings);
       }
     } catch (VaultException failure) {
@@ -353,9 +314,11 @@ public final class LiveSecret {
       engine.api().write(engine.path() + "data/" + name, body, value.get().data());
     }
     if (refused.isPresent()) {
-      throw new ExplainedException(
-          "It has its value again, but not its custom metadata and settings: "
-              + refused.get().getMessage());
+      throw value.isEmpty()
+          ? refused.get()
+          : new ExplainedException(
+              "It has its value again, but not its custom metadata and settings: "
+                  + refused.get().getMessage());
     }
   }
 

@@ -42,6 +42,9 @@ public final class MountSettings {
           "running_plugin_version",
           "running_sha256");
 
+  public static final String UNREAD =
+      "maybe some of its tuning (your token may not read all of that)";
+
   private static final List<String> LIFETIMES = List.of("default_lease_ttl", "max_lease_ttl");
   private static final String LOCKOUT = "user_lockout_config";
 
@@ -107,13 +110,18 @@ public final class MountSettings {
   private static LiveComparison compare(Mount stored, LiveEngine engine, State whenDifferent)
       throws IOException, InterruptedException {
     JsonObject wanted = wanted(stored);
-    JsonObject live = read(engine, wanted);
+    String path = (engine.path().startsWith("auth/") ? "sys/" : "sys/mounts/") + engine.path();
+    Optional<JsonObject> exact =
+        Task.unlessRefused(() -> engine.api().read(path.replaceFirst("/$", "")))
+            .orElse(Optional.empty());
+    JsonObject live = settingsOf(engine, exact, wanted);
     Fields fields = Fields.ofApi().withDefaults(Json.of("token_type", TOKEN_TYPES.getFirst()));
     // These can only be set when an engine is enabled.
     fields.ignores("force_no_cache plugin_name");
     JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
     return new LiveComparison(
-        item.differenceTo(live, whenDifferent),
+        item.differenceTo(live, whenDifferent)
+            .losing(exact.isEmpty() ? List.of(UNREAD) : List.of()),
         () -> engine.api().write("sys/" + nameOf(engine.path()), body(item.changesTo(live), live)));
   }
 
@@ -137,12 +145,11 @@ public final class MountSettings {
     return withOtherSettings(settings, mount.description());
   }
 
-  private static JsonObject read(LiveEngine engine, JsonObject wanted)
-      throws IOException, InterruptedException {
-    String path = (engine.path().startsWith("auth/") ? "sys/" : "sys/mounts/") + engine.path();
-    Optional<JsonObject> exact =
-        Task.unlessRefused(() -> engine.api().read(path.replaceFirst("/$", "")))
-            .orElse(Optional.empty());
+  /**
+   * @param exact the engine's entry in {@code sys/}, if the token may read that
+   */
+  private static JsonObject settingsOf(
+      LiveEngine engine, Optional<JsonObject> exact, JsonObject wanted) {
     JsonObject description = exact.orElse(engine.description());
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     if (exact.isEmpty()) {

@@ -14,10 +14,10 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.write.compare.ApiLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
-import vaultsnapshot.recovery.write.compare.TransitSettings;
 
 /**
  * Compares and writes a transit key with all its versions. The API takes a missing key as it is
@@ -37,7 +37,7 @@ public final class TransitForms {
           SOFT_DELETED);
 
   public static final Difference MISSING =
-      Difference.MISSING.losing(List.of(TransitSettings.NEWER_VERSIONS));
+      Difference.MISSING.losing(List.of(Difference.NEWER_VERSIONS));
 
   private TransitForms() {}
 
@@ -62,7 +62,7 @@ public final class TransitForms {
     JsonObject wanted = settings(policy);
     wanted.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
     List<String> problems = new ArrayList<>();
-    for (String flag : TransitSettings.toSwitchOff(policy, live)) {
+    for (String flag : ApiLimits.toSwitchOff(policy, live)) {
       wanted.addProperty(flag, true);
       problems.add(
           "Vault's API can't turn %s off again. With --exact, a pause does it.".formatted(flag));

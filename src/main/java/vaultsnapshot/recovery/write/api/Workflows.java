@@ -17,7 +17,7 @@ public record Workflows(LiveEngine system, Products products) {
   private static final String VERSION = "version";
 
   /** The API has the stored fields, and replaces them all. */
-  public LiveComparison compare(String target, JsonObject stored)
+  LiveComparison compare(String target, JsonObject stored)
       throws IOException, InterruptedException {
     if (!products.toOpenBao()) {
       return LiveComparison.of(Difference.because("Only OpenBao has workflows."));

@@ -31,20 +31,35 @@ public final class WriteLog {
    *     out
    */
   public boolean attempt(FullPath path, Step write) throws IOException, InterruptedException {
+    return attemptPart(
+        path,
+        () -> {
+          write.run();
+          progress.accept(done.incrementAndGet());
+        });
+  }
+
+  /** Like {@link #attempt}, for a step that doesn't count as progress. */
+  boolean attemptPart(FullPath path, Step step) throws IOException, InterruptedException {
     try {
-      write.run();
-      progress.accept(done.incrementAndGet());
+      step.run();
       return true;
     } catch (ExplainedException failure) {
       failures.put(path, Failures.message(failure));
-      if (failure.canRetry()) {
-        api.read("auth/token/lookup-self");
-      }
+      stopInOutage(api, failure);
       return false;
     }
   }
 
   public Map<FullPath, String> failures() {
     return Collections.unmodifiableMap(failures);
+  }
+
+  /** Fails if Vault doesn't answer at all, so that thousands of requests needn't time out. */
+  public static void stopInOutage(DataApi api, ExplainedException failure)
+      throws IOException, InterruptedException {
+    if (failure.canRetry()) {
+      api.read("auth/token/lookup-self");
+    }
   }
 }

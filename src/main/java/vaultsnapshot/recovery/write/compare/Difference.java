@@ -29,6 +29,9 @@ public record Difference(
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
 
+  /** What a deleted transit key comes back without. */
+  public static final String NEWER_VERSIONS = "any versions that the key got after the snapshot";
+
   public enum State {
     /** Vault doesn't have the item. */
     MISSING,

@@ -37,6 +37,9 @@ import vaultsnapshot.recovery.write.references.ReferenceIndex;
  * told otherwise, because clients and other systems know only those.
  */
 public final class RecordComparison {
+  public static final String ROLE_ID_TAKEN =
+      "Another role has its role ID now. Give that one another role ID first.";
+
   private static final String ROTATED = "its password is rotated afterwards";
 
   private final Optional<StoredItem> old;
@@ -331,7 +334,7 @@ public final class RecordComparison {
     }
     Difference missing = Difference.of(State.MISSING, remarks);
     return item.source().isTransitKey()
-        ? missing.losing(List.of(TransitSettings.NEWER_VERSIONS))
+        ? missing.losing(List.of(Difference.NEWER_VERSIONS))
         : missing;
   }
 }

@@ -11,6 +11,8 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.write.compare.RecordComparison;
 
 /**
  * An item whose records come back during the pause.
@@ -30,6 +32,19 @@ public record MergedItem(
     boolean hasOldCredentials,
     List<RecordChange> records,
     List<IdentityChange> identities) {
+
+  /** Returns an item that gets the records of a comparison. */
+  public static MergedItem of(
+      String path, Engine engine, StoredItem item, RecordComparison records) {
+    return new MergedItem(
+        path,
+        engine,
+        item.source().name(),
+        records.login(engine.mount()),
+        records.hasOldCredentials(),
+        records.changes(path, engine.uuid()),
+        List.of());
+  }
 
   /**
    * The standbys of OpenBao read roles and users each time, but keep all settings in memory. They

@@ -87,7 +87,9 @@ public final class PausedRestore {
   /** Does what the plan says. The pause ends in each case in which a node can be reached. */
   public PauseResult run(Options options) {
     Polling serverTime;
+    String tokenName;
     try {
+      tokenName = ClientPause.checkToken(beforePause, plan.cluster().limits());
       serverTime = awaitStart();
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
@@ -96,9 +98,7 @@ public final class PausedRestore {
     Instant since = time.clock().instant();
     ClientPause pause =
         ClientPause.of(
-            plan.cluster().limits(),
-            "%s (token '%s')".formatted(options.user(), plan.cluster().tokenName()),
-            since);
+            plan.cluster().limits(), "%s (token '%s')".formatted(options.user(), tokenName), since);
     Runnable tick = () -> listener.pausedFor(Duration.between(since, time.clock().instant()));
     Polling polling =
         new Polling(

@@ -77,15 +77,17 @@ public final class ReferenceCheck {
    * Checks the writes of one run together.
    *
    * @param changes all writes of the run, by the complete paths of their items
-   * @param older the snapshot from which the items come
+   * @param api asks the cluster for IDs, in a run without a fresh snapshot
    */
   public static Result run(
       Map<String, ReferenceChange> changes,
-      ReferenceIndex older,
-      ClusterIds cluster,
+      IdIndexes ids,
+      Optional<ClusterIds> api,
       Wording wording)
       throws IOException, InterruptedException {
-    return run(changes, older::ownerOf, cluster, wording);
+    return changes.isEmpty()
+        ? new Result(Map.of(), Map.of(), Map.of())
+        : run(changes, ids.old()::ownerOf, api.isPresent() ? api.get() : ids.present(), wording);
   }
 
   static Result run(

@@ -33,25 +33,25 @@ final class SelectionTest {
   })
   void onlyASlashMakesAFolder(String item, boolean isWanted) {
     assertThat(selection.contains(item)).isEqualTo(isWanted);
-    assertThat(builder().wants(selection, item)).isEqualTo(isWanted);
+    assertThat(newFindings().wants(selection, item)).isEqualTo(isWanted);
   }
 
   @Test
   void mistypedExclusionAndMissingSlashAreFound() {
-    FindingsBuilder matches = builder();
+    Findings matches = newFindings();
     for (String item : List.of("pki/config/urls", "kv/app/wbe", "kv/db/below")) {
       if (matches.wants(selection, item)) {
         matches.markFound(selection, item);
       }
     }
 
-    assertThat(matches.build().findUnusedExclusion(selection)).contains("kv/app/web");
+    assertThat(matches.findUnusedExclusion(selection)).contains("kv/app/web");
     assertThat(matches.isFolder(WantedPath.of("kv/db"))).isTrue();
   }
 
-  private FindingsBuilder builder() {
+  private Findings newFindings() {
     RecoveryRequest request =
         new RecoveryRequest(null, selection, Selection.of(List.of()), Optional.empty(), Set.of());
-    return new FindingsBuilder(request, Findings.NONE, () -> {});
+    return new Findings(request, () -> {});
   }
 }

@@ -30,6 +30,7 @@ import vaultsnapshot.recovery.restore.Effect;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.recovery.restore.TargetWarning;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -361,10 +362,12 @@ final class PausedRestoreTest {
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(present);
     Engine gone = new Engine("", older.namespace("").engineOf("gone/").orElseThrow());
     return PausePlan.of(
-        PresentCluster.read(
+        new PresentCluster(
             cluster.session(),
             cluster.target(),
-            () -> new PresentCluster.Fresh(present, downloadTime)),
+            RateLimits.read(cluster.session().data("")),
+            new Engines(present),
+            downloadTime),
         older,
         new PauseContent(List.of(gone), Set.of(), Map.of(), List.of(), List.of()),
         cluster.time());

@@ -77,10 +77,6 @@ public final class OnlineEngine {
     return request.selection().contains(engine.fullPath() + name);
   }
 
-  public boolean excludes(String name) {
-    return selection.excludes(engine.fullPath() + name);
-  }
-
   public boolean isNamed(String name) {
     return selection.names(engine.fullPath() + name);
   }

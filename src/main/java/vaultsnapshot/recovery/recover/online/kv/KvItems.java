@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
 import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.JsonItem;
 import vaultsnapshot.recovery.write.api.LiveSecret;
+import vaultsnapshot.recovery.write.api.SecretLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -43,6 +44,10 @@ public final class KvItems implements ApiItems, KvSecrets.Choice {
 
   private final Set<String> deleted = new TreeSet<>();
   private final Map<String, String> unreadable = new HashMap<>();
+
+  /** The settings of the secrets that have nothing else, by their names. */
+  private final Map<String, JsonObject> withoutVersions = new HashMap<>();
+
   private boolean hasSecretNamedLikeSettings;
 
   public KvItems(OnlineEngine source) throws IOException, InterruptedException {
@@ -77,6 +82,14 @@ public final class KvItems implements ApiItems, KvSecrets.Choice {
         source.typedNames(),
         this,
         (path, secret) -> receiver.accept(item(path.substring(mount.path().length()), secret)));
+    for (Map.Entry<String, JsonObject> secret : withoutVersions.entrySet()) {
+      receiver.accept(
+          new Item(
+              secret.getKey(),
+              target ->
+                  new LiveSecret(source.live, target, engineConfig)
+                      .compareWithoutValue(secret.getValue())));
+    }
   }
 
   @Override
@@ -90,6 +103,10 @@ public final class KvItems implements ApiItems, KvSecrets.Choice {
   public Optional<Long> version(KvMetadata secret, Instant takenAt) {
     String name = secret.name();
     if (!wants(name)) {
+      return Optional.empty();
+    }
+    if (secret.currentVersion() == 0 && source.request.version().isEmpty()) {
+      withoutVersions.put(name, secret.settings());
       return Optional.empty();
     }
     if (!source.isNamed(name) && secret.isDeleted(takenAt)) {
@@ -124,7 +141,8 @@ public final class KvItems implements ApiItems, KvSecrets.Choice {
         () ->
             Difference.of(
                 State.MISSING,
-                LiveSecret.deletion(secret.read().settings(), engineConfig).stream().toList()));
+                new SecretLimits(Json.of(), secret.read().settings(), engineConfig)
+                    .deletion().stream().toList()));
   }
 
   @Override

@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.write.api.JsonItem;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.PkiForms;
 import vaultsnapshot.recovery.write.api.Products;
+import vaultsnapshot.recovery.write.compare.ApiLimits;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
-import vaultsnapshot.recovery.write.compare.PkiAddresses;
 
 /** The items of a PKI engine, in the order in which they need each other: CAs, keys, roles. */
 public final class PkiItems implements ApiItems {
@@ -102,7 +102,8 @@ public final class PkiItems implements ApiItems {
     for (Map.Entry<String, String> names : new TreeMap<>(PkiForms.SETTINGS).entrySet()) {
       JsonObject wanted = PkiForms.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
       Item item = PkiForms.settingsItem(live, names.getKey(), wanted);
-      items.add(names.getKey().equals(PkiAddresses.NAME) ? keepingAddresses(item, wanted) : item);
+      items.add(
+          names.getKey().equals(ApiLimits.PKI_ADDRESSES) ? keepingAddresses(item, wanted) : item);
     }
     return items;
   }
@@ -115,7 +116,7 @@ public final class PkiItems implements ApiItems {
           JsonObject present = live.read(target).orElse(Json.of());
           JsonObject possible = wanted.deepCopy();
           List<String> problems = new ArrayList<>();
-          for (String field : PkiAddresses.toUnset(wanted, present)) {
+          for (String field : ApiLimits.toUnset(wanted, present)) {
             possible.add(field, present.get(field));
             problems.add(
                 "Vault's API can't unset %s. With --exact, a pause does it.".formatted(field));

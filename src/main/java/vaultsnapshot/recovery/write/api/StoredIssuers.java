@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover;
+package vaultsnapshot.recovery.write.api;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -9,27 +9,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.Fields;
-import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveEngines;
 
 /** Answers two questions about the CAs in a snapshot, whichever way they come back. */
-final class StoredIssuers {
+public final class StoredIssuers {
   private static final Pattern ISSUERS = Pattern.compile("config/issuer/.+");
   private static final Pattern KEYS = Pattern.compile("config/key/.+");
 
   private StoredIssuers() {}
 
   /** Returns whether a PKI engine has a key with this name or ID that belongs to no CA yet. */
-  static boolean isPendingKey(Engines snapshot, Engine engine, String name) throws IOException {
+  public static boolean isPendingKey(Engines snapshot, Engine engine, String name)
+      throws IOException {
     Namespace home = snapshot.home(engine);
     Set<String> used = new HashSet<>();
     home.entries(engine.mount(), ISSUERS)
@@ -42,25 +41,32 @@ final class StoredIssuers {
   /**
    * Finds the wanted CAs that the CA above them has revoked since the snapshot.
    *
-   * @return the path of the engine that has revoked each, by the complete path of the CA
+   * @param isWanted gets each CA with its engine
+   * @return the path of the engine that has revoked each
    */
-  static Map<String, String> findRevoked(
-      Engines snapshot, Collection<Engine> searched, Selection selection, LiveEngines live)
+  public static Map<ItemRef, String> findRevoked(
+      Engines snapshot,
+      Collection<Engine> searched,
+      BiPredicate<Engine, ItemRef> isWanted,
+      LiveEngines live)
       throws IOException, InterruptedException {
-    Map<String, String> bySerial = new HashMap<>();
-    for (Engine engine : searched) {
-      if (engine.mount().type().equals("pki")) {
-        for (JsonObject issuer : snapshot.home(engine).entries(engine.mount(), ISSUERS).values()) {
-          String path = engine.fullPath() + "issuer/" + nameOf(issuer);
-          if (selection.contains(path)) {
-            bySerial.put(text(issuer, "serial_number").replace(':', '-'), path);
-          }
-        }
-      }
+    Map<String, ItemRef> bySerial = new HashMap<>();
+    for (Engine engine : pkiEngines(searched)) {
+      snapshot
+          .home(engine)
+          .entries(engine.mount(), ISSUERS)
+          .forEach((name, issuer) -> {
+            ItemRef item =
+                ItemRef.of(
+                    snapshot.folderOf(engine) + name,
+                    engine.path().resolve("issuer/" + nameOf(issuer)));
+            if (isWanted.test(engine, item)) {
+              bySerial.put(text(issuer, "serial_number").replace(':', '-'), item);
+            }
+          });
     }
     // The engine that has signed a certificate keeps a copy of it.
-    List<Engine> signers =
-        snapshot.all().stream().filter(engine -> engine.mount().type().equals("pki")).toList();
+    List<Engine> signers = pkiEngines(snapshot.all());
     Set<String> keys = new HashSet<>();
     for (Engine signer : signers) {
       for (String serial : bySerial.keySet()) {
@@ -71,10 +77,10 @@ final class StoredIssuers {
       }
     }
     Set<String> stored = snapshot.snapshot().getAll(keys).keySet();
-    Map<String, String> revoked = new TreeMap<>();
+    Map<ItemRef, String> revoked = new HashMap<>();
     for (Engine signer : signers) {
       String folder = snapshot.folderOf(signer);
-      for (Map.Entry<String, String> issuer : bySerial.entrySet()) {
+      for (Map.Entry<String, ItemRef> issuer : bySerial.entrySet()) {
         if (stored.contains(folder + "certs/" + issuer.getKey())
             && !stored.contains(folder + "revoked/" + issuer.getKey())) {
           Optional<LiveEngine> now = live.find(signer);
@@ -85,6 +91,10 @@ final class StoredIssuers {
       }
     }
     return revoked;
+  }
+
+  private static List<Engine> pkiEngines(Collection<Engine> engines) {
+    return engines.stream().filter(engine -> engine.mount().type().equals("pki")).toList();
   }
 
   private static boolean hasRevoked(LiveEngine engine, String serial)

@@ -1,0 +1,48 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+
+/**
+ * A link between a group and one of its members, by their IDs.
+ *
+ * @param isNested whether the member is a group. Such a member stores the link itself, and
+ *     otherwise the group does
+ */
+public record Membership(String group, String member, boolean isNested) {
+  /** Returns those that a group stores. */
+  public static Stream<Membership> storedIn(Identity group) {
+    return Stream.concat(
+        group.members().stream().map(entity -> new Membership(group.id(), entity, false)),
+        group.parents().stream().map(parent -> new Membership(parent, group.id(), true)));
+  }
+
+  /** A group goes on naming a parent that was deleted. That is no membership. */
+  static Set<Membership> allIn(IdentityStore store) {
+    return store.all().stream()
+        .flatMap(Membership::storedIn)
+        .filter(link -> store.get(link.other()).isPresent())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** Returns the end that stores it. */
+  public String holder() {
+    return isNested ? member : group;
+  }
+
+  /** Returns the end that doesn't store it. */
+  public String other() {
+    return isNested ? group : member;
+  }
+
+  /** Returns the same link with other IDs for some of its ends. */
+  public Membership withIds(Map<String, String> ids) {
+    return new Membership(
+        ids.getOrDefault(group, group), ids.getOrDefault(member, member), isNested);
+  }
+}

@@ -1,0 +1,46 @@
+package vaultsnapshot.recovery.merge;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+
+/**
+ * What becomes of the entities and groups of a namespace.
+ *
+ * @param afterwards all of them, after the writes of the merge
+ * @param copies the IDs of the copies that stand for their originals, by the IDs of those
+ * @param replacedBy for each one that is removed, the ID of the original to which it gives way
+ */
+public record MergedIdentities(
+    Merge merge,
+    IdentityStore afterwards,
+    Map<String, String> copies,
+    Map<String, String> replacedBy) {
+  /** Returns the ID under which the merge knows an original. */
+  public String idOf(Identity original) {
+    return copies.getOrDefault(original.id(), original.id());
+  }
+
+  /** Returns an original or its copy as it will be. */
+  public Optional<Identity> resultOf(Identity original) {
+    return afterwards.get(idOf(original));
+  }
+
+  public List<Wanted.EntityOrGroup> writes() {
+    return merge.wanted().stream().map(Wanted.EntityOrGroup.class::cast).toList();
+  }
+
+  /** Returns the writes by the IDs of their items. A removal belongs to the original. */
+  public Map<String, List<Wanted.EntityOrGroup>> writesByOriginal() {
+    return writes().stream()
+        .collect(
+            Collectors.groupingBy(
+                write -> replacedBy.getOrDefault(write.item().id(), write.item().id()),
+                HashMap::new,
+                Collectors.toList()));
+  }
+}

@@ -1,0 +1,240 @@
+package vaultsnapshot.recovery.recover.identity;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.IdentityMerge;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.MergedIdentities;
+import vaultsnapshot.recovery.merge.MountedEngine;
+import vaultsnapshot.recovery.merge.Reach;
+import vaultsnapshot.recovery.merge.Reason;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.recover.plan.Findings;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityRemarks;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+
+/**
+ * Plans the entities and groups of a namespace, as a merge in which the accident ends now. With a
+ * fresh snapshot, they get their old IDs. Otherwise the API shows the present state, and gives new
+ * IDs.
+ */
+public final class IdentityPlanner {
+  private final RecoveryRequest request;
+  private final Engines snapshot;
+  private final MountedEngine engine;
+  private final Optional<Engines> fresh;
+  private final boolean isOtherCluster;
+  private final IdentityStore old;
+  private final IdentityStore now;
+
+  /** The login methods of the snapshot, and those of them that the cluster has, by their UUIDs. */
+  private final Map<String, MountedEngine> methods = new HashMap<>();
+
+  private final Map<String, MountedEngine> presentMethods = new HashMap<>();
+
+  /** The wanted ones by their complete paths. The path of a local alias has its entity. */
+  private final Map<String, Identity> wanted = new TreeMap<>();
+
+  /**
+   * Reads the present state.
+   *
+   * @param paths the complete paths of the wanted entities, groups and local aliases
+   * @param pause the snapshot of the cluster, if the run may pause
+   * @param returning the UUIDs of the login methods that come back in this run
+   */
+  public IdentityPlanner(
+      RecoveryRequest request,
+      Engines snapshot,
+      Engine identities,
+      Set<String> paths,
+      Optional<Engines> pause,
+      Set<String> returning,
+      Runnable onRead)
+      throws IOException, InterruptedException {
+    this.request = request;
+    this.snapshot = snapshot;
+
+    this.engine = new MountedEngine(identities, snapshot.folderOf(identities), false);
+    LiveEngines live = new LiveEngines(request.api());
+    // A cluster that was restored from this one has the same engine, and the same IDs.
+    this.isOtherCluster =
+        live.atPathOf(identities)
+            .filter(other -> !other.uuid().equals(identities.uuid()))
+            .isPresent();
+    this.fresh = pause.filter(_ -> !isOtherCluster);
+    this.old = IdentityStore.read(snapshot.snapshot(), engine.folder());
+    for (Identity identity : old.all()) {
+      identity
+          .itemPaths()
+          .map(identities.fullPath()::concat)
+          .filter(paths::contains)
+
+          // A local alias needs a line of its own only without its entity.
+          .filter(path ->
+              path.endsWith(identity.path())
+                  || !paths.contains(identities.fullPath() + identity.path()))
+          .forEach(path -> wanted.put(path, identity));
+    }
+    this.now =
+        fresh.isPresent()
+            ? IdentityStore.read(fresh.get().snapshot(), engine.folder())
+            : LiveIdentities.read(
+                LiveEngine.of(request.api(), identities),
+                old,
+                new LinkedHashSet<>(wanted.values()),
+                onRead);
+
+    for (Engine method : snapshot.all()) {
+      if (method.mount().isLogin() && method.namespace().equals(identities.namespace())) {
+        methods.put(method.uuid(), new MountedEngine(method, snapshot.folderOf(method), false));
+        if (returning.contains(method.uuid()) || live.mayHave(method)) {
+          presentMethods.put(method.uuid(), methods.get(method.uuid()));
+        }
+      }
+    }
+  }
+
+  private ThreeStates statesWith(IdentityStore present, Reach reach) {
+    UnaryOperator<Identity> visible = reach.givesOldIds() ? identity -> identity : Identity::forApi;
+    ClusterState end = stateOf(presentMethods, present.map(visible));
+    return new ThreeStates(stateOf(methods, old.map(visible)), end, end);
+  }
+
+  private ClusterState stateOf(Map<String, MountedEngine> methods, IdentityStore identities) {
+    return new ClusterState(
+        methods,
+        Map.of(
+            snapshot.home(engine.engine()).folder(),
+            new FullPath(engine.engine().namespacePrefix())),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        Map.of(engine.folder(), identities),
+        Map.of());
+  }
+
+  /**
+   * Adds its decisions to the findings, and returns the writes that go through the API.
+   *
+   * @param refused the paths that other checks have refused. These stay as they are
+   */
+  public List<Wanted.EntityOrGroup> plan(Findings findings, Set<String> refused)
+      throws IOException {
+    Outcome outcome =
+        merge(now, new Reach(request.overwrite(), fresh.isPresent(), isOtherCluster), refused);
+    // Without --overwrite, the plan shows what that option would change afterwards.
+    Reach overwriting =
+        new Reach(true, fresh.isPresent() && request.may(Permission.EXACT), isOtherCluster);
+    Outcome kept =
+        request.overwrite() ? outcome : merge(outcome.merged().afterwards(), overwriting, refused);
+
+    RecordNames names = new RecordNames(snapshot.snapshot());
+    IdentityRemarks remarks =
+        new IdentityRemarks(
+            statesWith(now, outcome.reach()),
+            names,
+            fresh.isPresent() ? new RecordNames(fresh.get().snapshot()) : names);
+    Set<String> shown =
+        new IdentityDecisions(request, remarks, findings, outcome, kept).decide(wanted);
+
+    List<Wanted.EntityOrGroup> writes = outcome.merged().writes();
+    if (fresh.isEmpty() || writes.stream().noneMatch(IdentityRecords::needsPause)) {
+      return writes;
+    }
+    // They name each other, so the first line stands for all records.
+    IdentityRecords records =
+        new IdentityRecords(
+            snapshot, fresh.get(), outcome.merged().merge().wanted(), request.api().namespace());
+    PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
+    for (String path : shown.stream().filter(findings::writes).toList()) {
+      findings.putInPause(path, content, true);
+      content = PauseContent.NOTHING;
+    }
+    return List.of();
+  }
+
+  /**
+   * A merge without those that it can't bring back whole.
+   *
+   * @param before the state that the merge starts from
+   * @param blocked why it can't, by their IDs in the snapshot
+   */
+  record Outcome(
+      IdentityStore before, MergedIdentities merged, Reach reach, Map<String, Leftover> blocked) {
+    boolean replacesNamesakeOf(Identity original) {
+      return before
+          .namesakeOf(original)
+          .filter(other -> merged.afterwards().get(other.id()).isEmpty())
+          .isPresent();
+    }
+  }
+
+  /** Through the API, one that came back only in part would be a namesake from then on. */
+  private Outcome merge(IdentityStore present, Reach reach, Set<String> refused) {
+    Map<String, Leftover> blocked = new HashMap<>();
+    while (true) {
+      MergedIdentities merged =
+          IdentityMerge.of(
+              statesWith(present, reach),
+              engine,
+              choiceWithout(blocked.keySet(), refused),
+              reach,
+              Set.of());
+      Map<String, Leftover> conflicts = new HashMap<>();
+      merged.merge().leftovers().stream()
+          .filter(leftover -> leftover.isFailure() && leftover.reason() != Reason.LINK_TO_NAMESAKE)
+          .forEach(conflict -> conflicts.putIfAbsent(conflict.item().id(), conflict));
+      int before = blocked.size();
+      for (Identity original : wanted.values()) {
+        Optional.ofNullable(conflicts.get(merged.idOf(original)))
+            .ifPresent(conflict -> blocked.putIfAbsent(original.id(), conflict));
+      }
+      if (blocked.size() == before) {
+        return new Outcome(present, merged, reach, blocked);
+      }
+    }
+  }
+
+  private Choice choiceWithout(Set<String> blocked, Set<String> refused) {
+    // Without any line, the choice would be everything.
+    Set<FullPath> lines = new HashSet<>(Set.of(engine.path()));
+    Set<FullPath> oldCredentials = new HashSet<>();
+    wanted.forEach((path, identity) -> {
+      if (!blocked.contains(identity.id())) {
+        lines.add(new FullPath(path));
+      }
+      if (request.oldCredentials().contains(path)) {
+        oldCredentials.add(new FullPath(path));
+      }
+    });
+    Set<FullPath> excluded =
+        Stream.concat(refused.stream(), request.selection().excluded().stream())
+            .map(FullPath::new)
+            .collect(Collectors.toSet());
+    return new Choice("", Set.of(), lines, excluded, oldCredentials, Set.of());
+  }
+}

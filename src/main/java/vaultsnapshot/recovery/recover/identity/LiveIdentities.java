@@ -1,0 +1,144 @@
+package vaultsnapshot.recovery.recover.identity;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.write.api.LiveEngine;
+
+/**
+ * Reads through the API what the merge must know about some entities and groups: they themselves,
+ * their namesakes, the other ends of their memberships, and the holders of their aliases.
+ */
+final class LiveIdentities {
+  /** From so many members on, one list of all entities is faster than a request for each. */
+  private static final int MANY = 100;
+
+  private final LiveEngine engine;
+  private final IdentityStore old;
+  private final Set<String> chosen;
+  private final Runnable onRead;
+  private final Map<String, Identity> found = new LinkedHashMap<>();
+
+  /** The paths that were read, and those that are still to be read. */
+  private final Set<String> asked = new HashSet<>();
+
+  private final Deque<String> open = new ArrayDeque<>();
+
+  /** The IDs of all entities, if they were listed. */
+  private Optional<Set<String>> listed = Optional.empty();
+
+  private LiveIdentities(
+      LiveEngine engine, IdentityStore old, Set<String> chosen, Runnable onRead) {
+    this.engine = engine;
+    this.old = old;
+    this.chosen = chosen;
+    this.onRead = onRead;
+  }
+
+  static IdentityStore read(
+      LiveEngine engine, IdentityStore old, Set<Identity> chosen, Runnable onRead)
+      throws IOException, InterruptedException {
+    LiveIdentities live =
+        new LiveIdentities(
+            engine, old, chosen.stream().map(Identity::id).collect(Collectors.toSet()), onRead);
+    if (chosen.stream().mapToInt(group -> group.members().size()).sum() >= MANY) {
+      live.listed =
+          Task.unlessRefused(() -> Set.copyOf(engine.api().list(engine.path() + "entity/id")));
+    }
+    for (Identity identity : chosen) {
+      live.readAround(identity);
+    }
+    return IdentityStore.of(live.found.values());
+  }
+
+  private void readAround(Identity original) throws IOException, InterruptedException {
+    readAll(List.of(original.idPath()));
+    Optional<Identity> present = Optional.ofNullable(found.get(original.id()));
+    if (present.filter(renamed -> !renamed.nameKey().equals(original.nameKey())).isPresent()) {
+      readAll(List.of(original.path()));
+    }
+    List<String> ends = old.linkedTo(original).stream().map(Identity::idPath).toList();
+    if (present.isPresent() && original.isEntity()) {
+      // It gets no memberships, so its token needn't be allowed to read groups.
+      Task.unlessRefused(() -> readAll(ends));
+      open.clear();
+    } else {
+      readAll(ends);
+    }
+    for (Alias alias : original.aliases()) {
+      if (present.stream()
+          .flatMap(now -> now.aliases().stream())
+          .map(Alias::login)
+          .noneMatch(alias.login()::equals)) {
+        JsonObject body =
+            Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.accessor());
+        String path = engine.path() + "lookup/" + (original.isEntity() ? "entity" : "group");
+        // This request only reads.
+        Task.unlessRefused(() -> engine.api().write(path, body, body))
+            .filter(holder -> !holder.isEmpty())
+            .ifPresent(this::add);
+        readAll(List.of());
+      }
+    }
+  }
+
+  /** Reads some paths, and all that their answers make necessary. */
+  private boolean readAll(List<String> paths) throws IOException, InterruptedException {
+    open.addAll(paths);
+    while (!open.isEmpty()) {
+      String path = open.remove();
+      if (!asked.contains(path)) {
+        read(path);
+        asked.add(path);
+        onRead.run();
+      }
+    }
+    return true;
+  }
+
+  private void read(String path) throws IOException, InterruptedException {
+    String id = path.substring(path.lastIndexOf('/') + 1);
+    Optional<Identity> original = old.get(id).filter(each -> each.idPath().equals(path));
+    boolean isListable = listed.isPresent() && original.filter(Identity::isEntity).isPresent();
+    if (isListable && listed.get().contains(id) && !chosen.contains(id)) {
+      // Of a member, the merge needs only to know that it exists.
+      found.putIfAbsent(id, original.get().withoutLinks());
+      return;
+    }
+    Optional<JsonObject> answer =
+        isListable && !listed.get().contains(id) ? Optional.empty() : engine.read(path);
+    answer.ifPresentOrElse(this::add, () -> original.map(Identity::path).ifPresent(open::add));
+  }
+
+  private void add(JsonObject answer) {
+    Identity present = Identity.fromApi(answer);
+    found.put(present.id(), present);
+    asked.add(present.idPath());
+    // With all groups above it, the merge notices one that would contain itself.
+    present.parents().forEach(id -> open.add("group/id/" + id));
+    boolean isNew = old.get(present.id()).isEmpty();
+    Optional<Identity> original = old.namesakeOf(present).filter(_ -> isNew);
+    original.map(Identity::idPath).ifPresent(open::add);
+    // Its memberships decide whether it is a true copy, or only the work of a login.
+    if (original.isPresent()
+        || present.isFromLogin()
+        || (chosen.contains(present.id()) && !present.isEntity())) {
+      present.members().forEach(id -> open.add("entity/id/" + id));
+      Json.texts(answer, present.isEntity() ? "direct_group_ids" : "member_group_ids")
+          .forEach(id -> open.add("group/id/" + id));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package vaultsnapshot.recovery.write;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.edit.RecordChange;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.write.pause.MergedItem;
+import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.references.Ids;
+import vaultsnapshot.recovery.write.references.ReferenceChange;
+
+/**
+ * Chooses the way of entities and groups, and computes their records. They name each other, so all
+ * of a namespace take the same way: the API if that keeps every ID, and otherwise the pause.
+ */
+public final class IdentityRecords {
+  private final Engines first;
+  private final String namespace;
+
+  /** The folders of the engines whose identities are written in the pause. */
+  private final Set<String> paused = new HashSet<>();
+
+  /** The keys from which MFA codes are computed. They are stored apart from their entities. */
+  private final Map<String, byte[]> oldTotpKeys;
+
+  private final Map<String, byte[]> presentTotpKeys;
+
+  /**
+   * @param namespace the one in which the user types paths
+   */
+  public IdentityRecords(Engines first, Engines fresh, List<Wanted> all, String namespace)
+      throws IOException {
+    this.first = first;
+    this.namespace = namespace;
+    Set<String> totpKeys = new HashSet<>();
+    for (Wanted write : all) {
+      if (write instanceof Wanted.EntityOrGroup identity && needsPause(identity)) {
+        paused.add(identity.engine().folder());
+        totpKeys.addAll(totpKeysOf(identity));
+      }
+    }
+    this.oldTotpKeys = first.snapshot().getAll(totpKeys);
+    this.presentTotpKeys = fresh.snapshot().getAll(totpKeys);
+  }
+
+  /** Returns whether the API would lose an ID or an MFA secret. */
+  public static boolean needsPause(Wanted.EntityOrGroup write) {
+    if (write.expected().isEmpty() || write.wanted().isEmpty() || write.oldMfaSecrets()) {
+      return true;
+    }
+    List<Alias> present = write.expected().get().aliases();
+    return !write.wanted().get().aliases().stream()
+        .allMatch(alias -> present.stream().anyMatch(alias::isSame));
+  }
+
+  /** Returns what the pause writes, which is nothing if the API makes the write. */
+  public PauseContent inPause(Wanted.EntityOrGroup write) {
+    if (!paused.contains(write.engine().folder())) {
+      return PauseContent.NOTHING;
+    }
+    String shown = write.item().path().typedIn(namespace);
+    String system = first.system(write.namespace()).uuid();
+    List<RecordChange> keys =
+        totpKeysOf(write).stream()
+            .filter(oldTotpKeys::containsKey)
+            .map(key ->
+                new RecordChange(
+                    shown,
+                    system,
+                    key,
+                    Optional.ofNullable(presentTotpKeys.get(key)),
+                    Optional.ofNullable(oldTotpKeys.get(key))))
+            .toList();
+
+    return PauseContent.of(
+        new MergedItem(
+            shown,
+            write.engine().engine(),
+            "",
+            Optional.empty(),
+            false,
+            keys,
+            List.of(write.asChange(shown))),
+        List.of());
+  }
+
+  private List<String> totpKeysOf(Wanted.EntityOrGroup write) {
+    String folder = first.folderOf(first.system(write.namespace()));
+    return write.wanted().stream()
+        .filter(_ -> write.oldMfaSecrets())
+        .flatMap(entity -> entity.mfaMethods().stream())
+        .map(method -> "%smfa/totpkeys/%s/%s".formatted(folder, method, write.item().id()))
+        .toList();
+  }
+
+  /** Returns what some writes do to IDs together. */
+  public static ReferenceChange referencesOf(List<Wanted.EntityOrGroup> writes) {
+    List<Identity> now = writes.stream().flatMap(write -> write.expected().stream()).toList();
+    List<Identity> afterwards = writes.stream().flatMap(write -> write.wanted().stream()).toList();
+    return ReferenceChange.between(namedBy(now), namedBy(afterwards))
+        .withOwnIds(idsOf(now), idsOf(afterwards))
+        .replacing(idsOf(now));
+  }
+
+  private static Set<String> namedBy(List<Identity> identities) {
+    return identities.stream()
+        .flatMap(each -> Ids.in(each.asItem()).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static Set<String> idsOf(List<Identity> identities) {
+    return identities.stream().map(Identity::id).collect(Collectors.toSet());
+  }
+}

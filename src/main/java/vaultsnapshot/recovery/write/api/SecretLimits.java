@@ -1,0 +1,79 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * The settings that decide which versions of a KV secret survive a write, for both commands. The
+ * secret's wanted settings are written before its value.
+ *
+ * @param present the secret's settings now
+ * @param wanted its settings afterwards
+ * @param engine the settings of its engine at the time of the write
+ */
+public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject engine) {
+  public static final String LOSES_VALUE = "this can't be undone";
+
+  public static final String ONLY_METADATA = "only its metadata, because it had no version";
+
+  private static final long DEFAULT_VERSIONS = 10;
+
+  /** Says after which time Vault deletes a new version: the shorter one of both settings. */
+  public Optional<String> deletion() {
+    return Stream.of(wanted, engine)
+        .flatMap(settings -> Json.text(settings, "delete_version_after").stream())
+        .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
+        .min(Comparator.comparing(time -> Duration.parse("PT" + time)))
+        .map("Vault will delete it after "::concat);
+  }
+
+  /** Returns whether a new version in KV v2 destroys the present one. */
+  public boolean keepsOneVersion() {
+    return limitWith(present) == 1 || limitWith(wanted) == 1;
+  }
+
+  /** Says if the wanted limit is lower than the number of versions that the secret has. */
+  public Optional<String> destruction(int versions) {
+    return Optional.of("with this limit, the next write destroys older versions")
+        .filter(_ -> limitWith(wanted) != limitWith(present) && versions > limitWith(wanted));
+  }
+
+  /** Vault takes the higher one of both limits. */
+  private long limitWith(JsonObject own) {
+    long limit =
+        Stream.of(own, engine)
+            .mapToLong(settings -> Json.wholeNumber(settings, "max_versions").orElse(0L))
+            .max()
+            .orElse(0);
+    return limit == 0 ? DEFAULT_VERSIONS : limit;
+  }
+
+  /** Names the entries of a value that a write changes. Unlike settings, none of them is unset. */
+  public static <T> List<String> changedEntries(
+      Map<String, T> now, Map<String, T> old, BiPredicate<T, T> isSame) {
+    return Stream.concat(now.keySet().stream(), old.keySet().stream())
+        .distinct()
+        .sorted()
+        .filter(name ->
+            !now.containsKey(name)
+                || !old.containsKey(name)
+                || !isSame.test(now.get(name), old.get(name)))
+        .map(name ->
+            (!now.containsKey(name) ? "add " : old.containsKey(name) ? "change " : "remove ")
+                + name)
+        .toList();
+  }
+
+  /** Leaves out the cluster's data. */
+  @Override
+  public String toString() {
+    return "limits of a secret";
+  }
+}

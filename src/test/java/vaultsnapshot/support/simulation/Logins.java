@@ -1,0 +1,64 @@
+package vaultsnapshot.support.simulation;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.simulation.Thing.Kind;
+
+/** Logs in as the users of the simulation. */
+public final class Logins {
+  private Logins() {}
+
+  /**
+   * Returns the logins that don't get the entity and the policies that a view promises. It logs in
+   * only with aliases that exist, so that no login creates an entity.
+   */
+  public static List<String> findFaults(BaoApi api, Map<String, Thing> view) {
+    List<String> faults = new ArrayList<>();
+    for (Thing alias : view.values()) {
+      if (alias.kind() != Kind.ALIAS || !view.containsKey(alias.needs().getLast())) {
+        continue;
+      }
+      String method = view.get(alias.needs().getLast()).path();
+      String name = alias.aliasName();
+      Thing entity = view.get(alias.needs().getFirst());
+      if (entity.fields().get("name").endsWith(" true")
+          || view.values().stream()
+              .noneMatch(user -> user.path().equals(method + "users/" + name))) {
+        continue;
+      }
+      JsonObject login =
+          api.withToken("").post(method + "login/" + name, Json.of("password", "secret")).auth();
+      Set<String> policies =
+          ClusterView.texts(login, "identity_policies").collect(Collectors.toSet());
+      if (!ClusterView.text(login, "entity_id").equals(entity.id())
+          || !policies.equals(policiesOf(entity, view))) {
+        faults.add("%s logs in as %s with %s".formatted(name, login.get("entity_id"), policies));
+      }
+    }
+    return faults;
+  }
+
+  private static Set<String> policiesOf(Thing identity, Map<String, Thing> view) {
+    Set<String> policies = new TreeSet<>();
+    identity.fields().keySet().stream()
+        .filter(field -> field.startsWith("policy "))
+        .forEach(field -> policies.add(field.substring("policy ".length())));
+    // A group stores its entities, and its own parents.
+    int own = identity.path().startsWith("identity/entity/") ? 1 : 0;
+    identity
+        .linksIn(view)
+        .filter(
+            link -> link.kind() == Kind.MEMBERSHIP && link.needs().get(own).equals(identity.id()))
+        .map(link -> view.get(link.needs().get(1 - own)))
+        .filter(other -> other.path().startsWith("identity/group/"))
+        .forEach(group -> policies.addAll(policiesOf(group, view)));
+    return policies;
+  }
+}
