@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.recovery.merge.SampleState.fields;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,27 +20,6 @@ final class FieldMergeTest {
   private static final Fields APP_ROLE = ItemTable.find("auth/approle", "role/web").fields();
   private static final Fields LDAP = ItemTable.find("auth/ldap", "config").fields();
   private static final int SAMPLES = 3_000;
-
-  /** Parses {@code name=value} pairs. Numbers are lifetimes, and lists have plus signs. */
-  private static JsonObject fields(String text) {
-    JsonObject fields = new JsonObject();
-    for (String pair : text.isBlank() ? new String[0] : text.strip().split(" +")) {
-      String name = pair.substring(0, pair.indexOf('='));
-      String value = pair.substring(pair.indexOf('=') + 1);
-      if (name.endsWith("policies")) {
-        fields
-            .asMap()
-            .putAll(
-                Json.of(
-                        name,
-                        Stream.of(value.split("\\+")).filter(each -> !each.isEmpty()).toList())
-                    .asMap());
-      } else {
-        fields.add(name, JsonParser.parseString(value));
-      }
-    }
-    return fields;
-  }
 
   @ParameterizedTest
   @CsvSource(
@@ -60,6 +39,7 @@ final class FieldMergeTest {
           bind_secret_id=true           | bind_secret_id=true cidr=net | bind_secret_id=false cidr=net  | cidr=net                       | cidr
           # A lifetime stays below its maximum.
           token_ttl=9                   | token_ttl=2                  | token_ttl=2 token_max_ttl=5    | token_ttl=2 token_max_ttl=5    | token_ttl
+          token_ttl=5                   | token_ttl=2                  | token_ttl=2 token_max_ttl=5    | token_ttl=5 token_max_ttl=5    | ''
           # The server would fall back to the former name.
           token_policies=               | token_policies=admin         | token_policies=admin policies=admin | token_policies=           | ''
           token_policies=a policies=a   | token_policies=a+admin       | token_policies=admin           | token_policies=                | ''
@@ -99,6 +79,15 @@ final class FieldMergeTest {
 
     assertThat(result.fields()).isEqualTo(fields(afterwards));
     assertThat(String.join(" ", result.boundToPassword())).isEqualTo(bound);
+  }
+
+  /** Terraform compares the order too. */
+  @Test
+  void policiesGetTheirOldOrder() {
+    JsonObject from = fields("token_policies=a+b");
+    JsonObject to = fields("token_policies=b");
+
+    assertThat(FieldMerge.of(APP_ROLE, from, to, to, false).fields()).isEqualTo(from);
   }
 
   @Test

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.merge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,138 +13,288 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
 /**
- * Makes the state of a cluster from a short text. Semicolons part its things:
+ * Makes the state of a cluster from a short text. Semicolons separate its things:
  *
  * <pre>
- * engine UUID PATH [empty]
- * secret UUID NAME VALUE
+ * namespace NAME FIELDS
+ * engine UUID PATH [empty] [type:TYPE] [in:NAMESPACE] FIELDS
+ * login UUID PATH [type:TYPE]
+ * secret UUID NAME VALUE [version:NUMBER] [ends] [destroyed:NUMBER] FIELDS
+ * kv-config UUID MAX_VERSIONS
+ * item UUID RECORD FIELDS
  * policy NAME TEXT
  * role NAME ID TTL
- * quota NAME PATH RATE
- * entity ID NAME [+POLICY] [ALIAS_ID=LOGIN]
- * group ID NAME [+POLICY] [@ENTITY_ID] [^PARENT_ID]
+ * issuer ID FIELDS
+ * key ID FIELDS
+ * quota NAME PATH RATE [limits:PATH] FIELDS
+ * autopilot FIELDS
+ * audit NAME FIELDS
+ * salt TEXT
+ * entity ID NAME [disabled] [mfa:METHOD:SECRET] [&lt;MERGED_ID] [in:NAMESPACE] COMMON
+ * group ID NAME [@ENTITY_ID] [^PARENT_ID] COMMON
  * </pre>
+ *
+ * <ul>
+ *   <li>FIELDS are pairs such as {@code token_ttl=1}. Lists have plus signs.
+ *   <li>COMMON is {@code [+POLICY] [#METADATA] [ALIAS_ID=[LOGIN_UUID/]NAME[#METADATA]] [local]}. An
+ *       alias belongs to AppRole unless it names a login method. A group with one is external.
+ *   <li>A dash stands for a deleted VALUE, and for a quota without a PATH.
+ *   <li>{@code limits:} is the path that the running server shows for a quota.
+ * </ul>
+ *
+ * <p>Each state has the engines {@code sys}, {@code identity}, {@code approle} and {@code pki}.
  */
 final class SampleState {
-  private static final String IDENTITIES = "logical/identity/";
-
   private final Map<String, MountedEngine> engines = new TreeMap<>();
+  private final Map<String, FullPath> namespaces = new TreeMap<>();
   private final Map<String, StoredItem> items = new TreeMap<>();
+  private final Map<String, ItemPart> parts = new TreeMap<>();
   private final Map<String, SecretState> secrets = new TreeMap<>();
-  private final List<Identity> identities = new ArrayList<>();
+  private final Map<String, List<Identity>> identities = new TreeMap<>();
+  private final Map<String, FullPath> quotaPaths = new TreeMap<>();
 
   private SampleState() {
-    mount("core/mounts", "system", "sys", "sys/", false);
-    mount("core/mounts", "identity", "identity", "identity/", false);
-    mount("core/auth", "approle", "approle", "approle/", false);
+    addAll(
+        """
+        engine sys sys/ type:system; engine identity identity/ type:identity;
+        login approle approle/ type:approle; engine pki pki/ type:pki
+        """);
   }
 
   static ClusterState of(String text) {
     SampleState state = new SampleState();
-    Stream.of(text.split(";"))
-        .filter(thing -> !thing.isBlank())
-        .forEach(thing -> state.add(List.of(thing.strip().split(" +"))));
+    state.addAll(text);
+    Map<String, IdentityStore> stores = new TreeMap<>();
+    state.identities.forEach((folder, all) -> stores.put(folder, IdentityStore.of(all)));
     return new ClusterState(
         state.engines,
-        Map.of(),
+        state.namespaces,
         state.items,
-        Map.of(),
+        state.parts,
         state.secrets,
-        Map.of(IDENTITIES, IdentityStore.of(state.identities)),
-        Map.of());
+        stores,
+        state.quotaPaths);
   }
 
-  private void add(List<String> words) {
+  /** Parses the {@code name=value} pairs in a text. */
+  static JsonObject fields(String text) {
+    JsonObject fields = new JsonObject();
+    for (String pair : words(text).stream().filter(word -> word.contains("=")).toList()) {
+      String name = pair.substring(0, pair.indexOf('='));
+      String value = pair.substring(pair.indexOf('=') + 1);
+      if (name.endsWith("policies") || name.equals("ca_chain")) {
+        List<String> list = Stream.of(value.split("\\+")).filter(each -> !each.isEmpty()).toList();
+        fields.asMap().putAll(Json.of(name, list).asMap());
+      } else if (value.matches("\\d+|true|false") && !name.startsWith("options.")) {
+        fields.add(name, JsonParser.parseString(value));
+      } else {
+        fields.addProperty(name, value);
+      }
+    }
+    return fields;
+  }
+
+  static List<String> words(String text) {
+    return List.of(text.strip().split(" +"));
+  }
+
+  private void addAll(String text) {
+    Stream.of(text.split(";"))
+        .filter(thing -> !thing.isBlank())
+        .forEach(thing -> add(words(thing), fields(thing)));
+  }
+
+  private void add(List<String> words, JsonObject fields) {
     String first = words.get(1);
-    String second = words.get(2);
     switch (words.getFirst()) {
-      case "engine" -> mount("core/mounts", "kv", first, second, words.contains("empty"));
-      case "secret" ->
-          secrets.put(
-              first + second,
-              new SecretState(
-                  first,
-                  second,
-                  Optional.of(words.get(3)),
-                  Map.of(),
-                  Json.of(),
-                  0,
-                  "",
-                  false,
-                  List.of(),
-                  0));
-      case "policy" -> item("system", "sys/", "sys/", "policy/" + first, Json.of("Raw", second));
-      case "quota" ->
-          item(
-              "system",
-              "sys/",
-              "sys/",
-              "quotas/rate-limit/" + first,
-              Json.of("mount_path", second, "rate", words.get(3)));
+      case "namespace" -> addNamespace(first, fields);
+      case "engine" -> addEngine("core/mounts", "kv", words, fields);
+      case "login" -> addEngine("core/auth", "userpass", words, fields);
+      case "secret" -> secrets.put(first + words.get(2), secret(words, fields));
+      case "kv-config" ->
+          addPart(record(first, "backend/config"), new byte[] {8, Byte.parseByte(words.get(2))});
+      case "item" -> addItem(first, words.get(2), fields);
+      case "policy" -> addItem("sys", "policy/" + first, Json.of("Raw", words.get(2)));
       case "role" ->
-          item(
-              "auth/approle",
-              "auth/approle/",
-              "auth/approle/",
+          addItem(
+              "approle",
               "role/" + first,
-              Json.of("hmac_key", second, "token_ttl", words.get(3)));
-      case "entity" -> identities.add(entity(words));
-      default ->
-          identities.add(
-              Identity.group(
-                  ProtobufMessage.empty()
-                      .withTexts(1, List.of(first))
-                      .withTexts(2, List.of(second))
-                      .withTexts(3, marked(words, "+"))
-                      .withTexts(4, marked(words, "^"))
-                      .withTexts(5, marked(words, "@"))));
+              Json.of("hmac_key", words.get(2), "token_ttl", words.get(3)));
+      case "issuer", "key" -> {
+        fields.addProperty("id", first);
+        addItem("pki", "config/" + words.getFirst() + "/" + first, fields);
+      }
+      case "quota" -> addQuota(words, fields);
+      case "autopilot" -> addCorePart(Autopilot.RECORD, fields);
+      case "audit" -> {
+        fields.addProperty("path", first + "/");
+        addCorePart("core/audit", fields);
+      }
+      case "salt" -> addPart(record("approle", "salt"), first.getBytes(UTF_8));
+      case "entity" -> addIdentity(words, entity(words));
+      case "group" -> addIdentity(words, group(words));
+      default -> throw new IllegalArgumentException("Unknown thing: " + words);
     }
   }
 
+  private void addNamespace(String name, JsonObject fields) {
+    namespaces.put(folderOf(name), new FullPath(name + "/"));
+    fields.addProperty("path", name + "/");
+    addCorePart("core/namespaces/" + name, fields);
+    addAll("engine identity%s identity/ type:ns_identity in:%s".formatted(name, name));
+  }
+
+  private static String folderOf(String namespace) {
+    return namespace.isEmpty() ? "" : "namespaces/" + namespace + "/";
+  }
+
+  private void addEngine(String table, String usualType, List<String> words, JsonObject fields) {
+    String uuid = words.get(1);
+    String namespace = option(words, "in:").orElse("");
+    JsonObject description = ItemTable.TUNING.fields().unflatten(fields);
+    description.addProperty("type", option(words, "type:").orElse(usualType));
+    description.addProperty("uuid", uuid);
+    description.addProperty("accessor", uuid);
+    description.addProperty("path", words.get(2));
+    Mount mount = new Mount(table, description);
+    String folder = folderOf(namespace) + mount.folder();
+    engines.put(
+        uuid, new MountedEngine(new Engine(namespace, mount), folder, words.contains("empty")));
+  }
+
+  private static SecretState secret(List<String> words, JsonObject settings) {
+    String version = option(words, "version:").orElse("0");
+    return new SecretState(
+        words.get(1),
+        words.get(2),
+        Optional.of(words.get(3)).filter(value -> !value.equals("-")),
+        Map.of(),
+        settings,
+        Long.parseLong(version),
+        "time of " + version,
+        words.contains("ends"),
+        marked(words, "destroyed:"),
+        0);
+  }
+
+  private void addQuota(List<String> words, JsonObject fields) {
+    String name = Quotas.FOLDER + words.get(1);
+    fields.addProperty("mount_path", words.get(2).equals("-") ? "" : words.get(2));
+    fields.addProperty("rate", words.get(3));
+    addItem("sys", name, fields);
+    option(words, "limits:").ifPresent(path -> quotaPaths.put("sys/" + name, new FullPath(path)));
+  }
+
+  private void addItem(String uuid, String name, JsonObject content) {
+    StoredItem item =
+        StoredItem.of(record(uuid, name), content.toString().getBytes(UTF_8), Instant.EPOCH);
+    items.put(item.id(), item);
+  }
+
+  private RecordName record(String uuid, String name) {
+    MountedEngine mounted = engines.get(uuid);
+    Engine engine = mounted.engine();
+    return new RecordName(
+        ItemTable.find(ItemTable.kindOf(engine.mount()), name),
+        engine.namespacePrefix(),
+        engine.fullPath(),
+        mounted.folder(),
+        name);
+  }
+
+  private void addCorePart(String name, JsonObject content) {
+    addPart(
+        new RecordName(ItemTable.find("", name), "", "sys/raw/", "", name),
+        content.toString().getBytes(UTF_8));
+  }
+
+  private void addPart(RecordName name, byte[] content) {
+    RecordReader.read(name, content, Instant.EPOCH).forEach(part -> parts.put(part.id(), part));
+  }
+
+  private void addIdentity(List<String> words, Identity identity) {
+    String folder = engines.get("identity" + option(words, "in:").orElse("")).folder();
+    identities.computeIfAbsent(folder, _ -> new ArrayList<>()).add(identity);
+  }
+
   private static Identity entity(List<String> words) {
-    List<ProtobufMessage> aliases =
-        words.stream()
-            .filter(word -> word.contains("="))
-            .map(alias ->
-                ProtobufMessage.empty()
-                    .withTexts(1, List.of(alias.substring(0, alias.indexOf('='))))
-                    .withTexts(2, List.of(words.get(1)))
-                    .withTexts(4, List.of("approle"))
-                    .withTexts(7, List.of(alias.substring(alias.indexOf('=') + 1))))
+    List<ProtobufMessage> mfaSecrets =
+        marked(words, "mfa:").stream()
+            .map(secret -> secret.split(":", 2))
+            .map(secret -> pair(secret[0], secret[1]))
             .toList();
     return Identity.entity(
         ProtobufMessage.empty()
-            .withMessages(1, aliases)
+            .withMessages(1, aliases(words))
             .withTexts(2, List.of(words.get(1)))
             .withTexts(3, List.of(words.get(2)))
-            .withTexts(8, marked(words, "+")));
+            .withMessages(4, metadata(marked(words, "#")))
+            .withTexts(7, marked(words, "<"))
+            .withTexts(8, marked(words, "+"))
+            .withMessages(10, mfaSecrets)
+            .withFlag(11, words.contains("disabled")));
   }
 
-  private static List<String> marked(List<String> words, String mark) {
+  private static Identity group(List<String> words) {
+    return Identity.group(
+        ProtobufMessage.empty()
+            .withTexts(1, List.of(words.get(1)))
+            .withTexts(2, List.of(words.get(2)))
+            .withTexts(3, marked(words, "+"))
+            .withTexts(4, marked(words, "^"))
+            .withTexts(5, marked(words, "@"))
+            .withMessages(6, metadata(marked(words, "#")))
+            .withMessages(11, aliases(words))
+            .withTexts(12, List.of(aliases(words).isEmpty() ? "internal" : "external")));
+  }
+
+  private static List<ProtobufMessage> aliases(List<String> words) {
     return words.stream()
-        .filter(word -> word.startsWith(mark))
-        .map(word -> word.substring(1))
+        .filter(word -> word.contains("="))
+        .map(word -> word.contains("/") ? word : word.replace("=", "=approle/"))
+        .map(word -> List.of(word.split("[=/#]")))
+        .map(alias ->
+            ProtobufMessage.empty()
+                .withTexts(1, List.of(alias.get(0)))
+                .withTexts(2, List.of(words.get(1)))
+                .withTexts(4, List.of(alias.get(1)))
+                .withTexts(7, List.of(alias.get(2)))
+                .withMessages(12, metadata(alias.subList(3, alias.size())))
+                .withFlag(13, words.contains("local")))
         .toList();
   }
 
-  private void mount(String table, String type, String uuid, String path, boolean isEmpty) {
-    Mount mount =
-        new Mount(table, Json.of("type", type, "uuid", uuid, "accessor", uuid, "path", path));
-    engines.put(uuid, new MountedEngine(new Engine("", mount), mount.folder(), isEmpty));
+  private static List<ProtobufMessage> metadata(List<String> values) {
+    return values.stream().map(value -> pair("note", value)).toList();
   }
 
-  private void item(String engine, String path, String folder, String name, JsonObject content) {
-    RecordName record = new RecordName(ItemTable.find(engine, name), "", path, folder, name);
-    StoredItem item = StoredItem.of(record, content.toString().getBytes(UTF_8), Instant.EPOCH);
-    items.put(item.id(), item);
+  private static ProtobufMessage pair(String key, String value) {
+    return ProtobufMessage.empty().withTexts(1, List.of(key)).withTexts(2, List.of(value));
+  }
+
+  private static Optional<String> option(List<String> words, String mark) {
+    return marked(words, mark).stream().findFirst();
+  }
+
+  /** Returns the rest of each word that begins with a mark. */
+  static List<String> marked(List<String> words, String mark) {
+    return words.stream()
+        .filter(word -> word.startsWith(mark))
+        .map(word -> word.substring(mark.length()))
+        .toList();
   }
 }

@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.merge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.recovery.merge.SampleMerge.states;
+
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/** {@link SampleState} and {@link SampleMerge} explain the tables. */
+final class CaRecordsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # record                | needed
+          issuer I                | true
+          key K                   | true
+          item pki config/issuers | true
+          item pki config/keys    | true
+          item pki config/crl     | false
+          item pki role/web       | false
+          """)
+  void issuersKeysAndTheirDefaultsAreAlwaysRead(String record, boolean needed) {
+    StoredItem item = SampleState.of(record).items().values().iterator().next();
+
+    assertThat(CaRecords.isNeeded(item.source())).isEqualTo(needed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # old                               | now                               | chains
+          issuer J ca_chain=j+i               | issuer J ca_chain=j               | J=j+i
+          issuer J ca_chain=j                 | issuer J ca_chain=j               | ''
+          issuer J ca_chain=j+i               | ''                                | ''
+          issuer J ca_chain=j+i               | issuer J ca_chain=j; issuer I     | ''
+          # An issuer of another engine has its own chain.
+          item P config/issuer/J ca_chain=j+i | item P config/issuer/J ca_chain=j | ''
+          """)
+  void missingIssuerReturnsToTheChainsOfTheOthers(String old, String now, String chains)
+      throws IOException {
+    ThreeStates states = states("engine P p/ type:pki", "issuer I certificate=i; " + old, now, "=");
+    StoredItem issuer = states.from.item("logical/pki/config/issuer/I").orElseThrow();
+
+    List<String> changed =
+        new CaRecords(states.from.items(), states.now.items())
+            .chainsWith(issuer, issuer.path(), "pki").stream()
+                .map(change -> new String(change.after().orElseThrow(), UTF_8))
+                .map(text -> JsonParser.parseString(text).getAsJsonObject())
+                .map(record ->
+                    record.get("id").getAsString()
+                        + "="
+                        + String.join("+", Json.texts(record, "ca_chain")))
+                .toList();
+
+    assertThat(String.join(" ", changed)).isEqualTo(chains);
+  }
+}

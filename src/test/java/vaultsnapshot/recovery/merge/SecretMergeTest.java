@@ -1,0 +1,130 @@
+package vaultsnapshot.recovery.merge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.recovery.merge.SampleMerge.states;
+import static vaultsnapshot.recovery.merge.SampleMerge.undo;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
+
+/** {@link SampleState} and {@link SampleMerge} explain the tables. */
+final class SecretMergeTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                      | to                          | now                         | result
+          secret A s 1                | secret A s 2                | =                           | write a/s 1
+          secret A s 1                | secret A s 1                | secret A s 2                | ''
+          secret A s 1                | secret A s 1                | ''                          | ''
+          secret A s 1                | secret A s 2                | secret A s 1                | ''
+          secret A s 1                | secret A s 2                | secret A s 3                | EDITED_AGAIN a/s (value)
+          secret A s 1                | secret A s 2                | ''                          | DELETED_LATER a/s
+          secret A s 1 version:1      | secret A s 1 version:2      | =                           | ''
+          secret A s 1 version:1      | secret A s - version:1 ends | =                           | write a/s 1
+          secret A s 1 max_versions=1 | secret A s 1 max_versions=2 | secret A s 3 max_versions=2 | write a/s max_versions=1
+          secret A s 1 max_versions=1 | secret A s 2 max_versions=1 | secret A s 2 max_versions=3 | write a/s 1 max_versions=3
+          """)
+  void valueIsOneField(String from, String to, String now, String result) {
+    assertThat(undo(states("engine A a/", from, to, now))).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                      | to | now          | result
+          secret A s 1 max_versions=1 | '' | =            | create a/s 1 max_versions=1
+          secret A s 1                | '' | secret A s 1 | ''
+          secret A s 1                | '' | secret A s 2 | CREATED_AGAIN a/s
+          # The old value was put back by hand, without the settings.
+          secret A s 1 max_versions=1 | '' | secret A s 1 | write a/s max_versions=1
+          # A secret whose newest version was already deleted differs from one that has only settings.
+          secret A s - version:1      | '' | =            | ALREADY_DELETED a/s
+          secret A s - max_versions=1 | '' | =            | create a/s max_versions=1
+          """)
+  void deletedSecretComesBack(String from, String to, String now, String result) {
+    assertThat(undo(states("engine A a/", from, to, now))).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                      | to                          | now                         | result
+          secret A s 1 version:1      | secret A s 1 version:2 ends | =                           | write a/s 1
+          secret A s 1 version:1      | secret A s 1 version:2 ends | secret A s 1 version:3      | ''
+          secret A s 1 version:1      | secret A s 1 version:2 ends | secret A s - version:2 ends | ''
+          secret A s 1 version:1 ends | secret A s 1 version:2 ends | =                           | ''
+          """)
+  void onlyANewVersionTakesBackAPlannedDeletion(String from, String to, String now, String result) {
+    assertThat(undo(states("engine A a/", from, to, now))).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                             | to                                             | now | result
+          secret A s 1 version:3 destroyed:1 | secret A s 1 version:3 destroyed:1 destroyed:2 | =   | DESTROYED_VERSIONS a/s (2)
+          secret A s 1 version:3             | secret A s - version:3 destroyed:3             | =   | write a/s 1
+          """)
+  void destroyedOlderVersionsAreNamed(String from, String to, String now, String result) {
+    assertThat(undo(states("engine A a/", from, to, now))).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                              | to                        | now                       | options             | result
+          engine A a/; secret A s 1           | engine A a/; secret A s 2 | engine A b/; secret A s 2 | ''                  | write a/s 1
+          engine A a/; secret A s 1           | engine A b/; secret A s 2 | =                         | path:b/s            | write a/s 1
+          engine A a/; secret A s 1           | engine A a/; secret A s 2 | engine B a/; secret B s 2 | ''                  | ENGINE_DISABLED a/s (a/)
+          engine A a/; secret A s 1           | ''                        | =                         | ''                  | enable a/
+          engine A a/; secret A s - version:1 | ''                        | engine A a/               | ''                  | ''
+          # A deleted engine is one line of diff, with all its secrets.
+          engine A a/; secret A s 1           | ''                        | engine A a/               | line:a/             | create a/s 1
+          engine A a/; secret A s 1           | ''                        | engine A a/               | line:a/ exclude:a/s | ''
+          engine A a/; secret A s 1           | ''                        | engine A a/               | line:b/             | ''
+          engine A a/; secret A s 1           | engine A a/               | =                         | line:a/             | ''
+          """)
+  void secretFollowsItsEngine(String from, String to, String now, String options, String result) {
+    assertThat(undo(states(from, to, now), options)).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                    | to                        | now                       | options | result
+          engine A a/; secret A s 1 | engine A a/; secret A s 2 | engine A a/ in:n          | ''      | ENGINE_ELSEWHERE a/s (a/)
+          engine A a/; secret A s 1 | engine A a/ in:n          | =                         | ''      | move n/a/ to a/
+          engine A a/; secret A s 1 | engine A a/ in:n          | engine A a/; secret A s 2 | ''      | NOT_COMPARED a/s
+          engine A a/; secret A s 1 | engine A a/ in:n          | engine A a/; secret A s 1 | ''      | ''
+          """)
+  void engineInAnotherNamespaceIsNotWritten(
+      String from, String to, String now, String options, String result) {
+    assertThat(undo(states("namespace n", from, to, now), options)).isEqualTo(result);
+  }
+
+  @Test
+  void hashesShowWhichEntriesOfAValueDiffer() {
+    SecretState secret = SampleState.of("secret A s -").secret("As").orElseThrow();
+
+    SecretState old = secret.withValue(Json.of("user", "ann", "password", "a"));
+    SecretState now = secret.withValue(Json.of("user", "ann", "password", "b"));
+
+    assertThat(now.hash()).isNotEqualTo(old.hash());
+    assertThat(now.entryHashes().get("user")).isEqualTo(old.entryHashes().get("user"));
+    assertThat(now.entryHashes().get("password")).isNotEqualTo(old.entryHashes().get("password"));
+  }
+}
