@@ -15,7 +15,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * a new ID, so a copy must be able to stand for its original.
  *
  * <p>A true copy has the original's name, policies, metadata and aliases, and no membership that
- * the original didn't have. Each other one with that name is only a namesake.
+ * the original didn't have. It is disabled if the original was. Each other one with that name is
+ * only a namesake.
  */
 final class Copies {
   private Copies() {}
@@ -48,6 +49,7 @@ final class Copies {
     return List.of(
         Set.copyOf(identity.policies()),
         identity.metadata(),
+        identity.isDisabled(),
         identity.aliases().stream()
             .filter(hasMethod)
             .map(identity::loginKey)

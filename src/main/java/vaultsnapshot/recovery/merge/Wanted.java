@@ -118,9 +118,7 @@ public sealed interface Wanted {
       Optional<Identity> wanted,
       boolean oldMfaSecrets)
       implements Wanted {
-    /**
-     * @param shownPath its path as the user types it
-     */
+    /** Returns it under its path as the user types it. */
     public IdentityChange asChange(String shownPath) {
       return new IdentityChange(shownPath, engine.folder(), item.id(), expected, wanted);
     }

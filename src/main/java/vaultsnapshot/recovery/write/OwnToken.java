@@ -30,7 +30,9 @@ public final class OwnToken {
   private final List<IdentityChange> changes;
   private final Predicate<Engine> losesTokens;
 
-  /*
+  /**
+   * Looks the token up.
+   *
    * @param changes all that the run does to entities and groups
    * @param losesTokens whether the run moves or replaces a present login method
    */

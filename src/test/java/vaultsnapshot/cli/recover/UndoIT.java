@@ -200,7 +200,7 @@ final class UndoIT {
           .contains("it doesn't get its old alias")
           .doesNotContain("Undone.");
       assertThat(output(vault.recover(from, "identity/entity/name/locked-out"), 3))
-          .contains("belongs to the disabled entity");
+          .contains("has its alias now");
       assertThatThrownBy(() -> vault.logIn("auth/userpass/login/locked-out", PASSWORD))
           .hasMessageContaining("403");
     }

@@ -23,6 +23,7 @@ final class CopiesTest {
           entity A ann                          | entity B bob                             | ''                 | ''
           entity A ann +a                       | entity B ann                             | ''                 | ''
           entity A ann #1                       | entity B ann #2                          | ''                 | ''
+          entity A ann disabled                 | entity B ann                             | ''                 | ''
           entity A ann x=ann                    | entity B ann                             | ''                 | ''
           entity A ann                          | entity B ann y=ann                       | ''                 | ''
           entity A ann                          | entity B ann                             | exclude:entity/ann | ''

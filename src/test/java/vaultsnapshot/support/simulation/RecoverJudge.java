@@ -118,8 +118,8 @@ public final class RecoverJudge {
     boolean isKey = newer.path().contains("/keys/");
     return from.values().stream()
         .filter(old -> isChosen(old) && isInPlaceOf(newer, old))
-        .anyMatch(old ->
-            isEmptyEngine || ((mayReplace(old)) && (!isKey || after.containsKey(newer.id()))));
+        .anyMatch(
+            old -> isEmptyEngine || (mayReplace(old) && (!isKey || after.containsKey(newer.id()))));
   }
 
   private boolean mayLoseLink(Thing link) {

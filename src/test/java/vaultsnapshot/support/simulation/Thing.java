@@ -133,12 +133,10 @@ public record Thing(
                                         assumed))));
   }
 
-  /** Returns the policies, the metadata, and the aliases at login methods that exist now. */
+  /** Returns its fields, and its aliases at login methods that exist now. */
   private Set<String> likeness(Map<String, Thing> view, Map<String, Thing> now) {
     return Stream.concat(
-            fields.entrySet().stream()
-                .filter(field -> !field.getKey().equals("name"))
-                .map(String::valueOf),
+            fields.entrySet().stream().map(String::valueOf),
             linksIn(view)
                 .filter(link -> link.kind == Kind.ALIAS && now.containsKey(link.needs.getLast()))
                 .map(Thing::login))

@@ -149,7 +149,7 @@ final class RecordPlanner {
     if (present == null || present.main().isEmpty()) {
       return false;
     }
-    return item.source().isTransitKey() && !item.isSameItemAs(present)
+    return (item.source().isTransitKey() && !item.isSameItemAs(present))
         ? request.oldCredentials().contains(item.path())
         : ApiLimits.needsPause(item.source(), item.fields(), present.fields());
   }

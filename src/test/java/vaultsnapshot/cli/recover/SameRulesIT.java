@@ -1,0 +1,109 @@
+package vaultsnapshot.cli.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.recover.OperatedCluster.json;
+import static vaultsnapshot.cli.recover.OperatedCluster.output;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code recover} and {@code undo} must do alike with secrets and tunings. */
+final class SameRulesIT {
+  @AutoClose private static OperatedCluster vault;
+
+  @BeforeAll
+  static void start() {
+    vault = new OperatedCluster(1);
+  }
+
+  private static String bringBack(String command, String snapshot, String path) {
+    return output(
+        command.equals("undo")
+            ? vault.undo(snapshot, "--path", path)
+            : vault.recover(snapshot, path, "--overwrite"),
+        0);
+  }
+
+  private static String kv(String name, String config) {
+    vault.enable(name, "kv2");
+    vault.write(name + "/config", config);
+    return name;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void warnsIfTheEngineKeepsOnlyOneVersion(String command) {
+    String engine = kv("one-" + command, "{'max_versions':1}");
+    vault.write(engine + "/data/db", "{'data':{'value':'old'}}");
+    String snapshot = vault.snapshot();
+    vault.write(engine + "/data/db", "{'data':{'value':'new'}}");
+
+    assertThat(bringBack(command, snapshot, engine + "/db")).contains("this can't be undone");
+    assertThat(vault.read(engine + "/data/db").get("data")).isEqualTo(json("{'value':'old'}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void warnsIfTheEngineDeletesVersionsAfterSomeTime(String command) {
+    String engine = kv("brief-" + command, "{'delete_version_after':'24h'}");
+    vault.write(engine + "/data/db", "{'data':{'value':'old'}}");
+    String snapshot = vault.snapshot();
+    vault.delete(engine + "/metadata/db");
+
+    assertThat(bringBack(command, snapshot, engine + "/db"))
+        .contains("Vault will delete it after 24h");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void metadataWithoutAVersionComesBack(String command) {
+    String engine = kv("bare-" + command, "{}");
+    vault.write(engine + "/metadata/planned", "{'custom_metadata':{'owner':'payments'}}");
+    String snapshot = vault.snapshot();
+    vault.delete(engine + "/metadata/planned");
+
+    bringBack(command, snapshot, engine + "/planned");
+
+    assertThat(vault.read(engine + "/metadata/planned").get("custom_metadata"))
+        .isEqualTo(json("{'owner':'payments'}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void pathOfALoginMethodIncludesItsTuning(String command) {
+    String tuning = "sys/auth/%s/tune".formatted(command);
+    vault.enable("auth/" + command, "userpass");
+    vault.write(tuning, "{'max_lease_ttl':'1h'}");
+    String snapshot = vault.snapshot();
+    vault.write(tuning, "{'max_lease_ttl':'700h'}");
+
+    bringBack(command, snapshot, "auth/%s/".formatted(command));
+
+    assertThat(vault.read(tuning, "max_lease_ttl")).isEqualTo("3600");
+  }
+
+  @Test
+  void tuningThatTheTokenMayNotReadIsOnlyANote() {
+    String engine = kv("limited", "{}");
+    vault.write(engine + "/data/db", "{'data':{'value':'old'}}");
+    vault.write(
+        "sys/policies/acl/limited",
+        "{'policy':'path \"limited/*\" { capabilities = [\"create\",\"read\",\"update\",\"list\"] }'}");
+    String token =
+        vault
+            .admin()
+            .post("auth/token/create", json("{'policies':['limited']}"))
+            .auth()
+            .get("client_token")
+            .getAsString();
+    String snapshot = vault.snapshot();
+    vault.delete(engine + "/metadata/db");
+
+    assertThat(output(vault.recover(vault.withToken(token), snapshot, "limited/"), 0))
+        .contains("your token may not read");
+    assertThat(vault.has(engine + "/data/db")).isTrue();
+  }
+}
