@@ -76,6 +76,7 @@ final class SameRulesIT {
   void pathOfALoginMethodIncludesItsTuning(String command) {
     String tuning = "sys/auth/%s/tune".formatted(command);
     vault.enable("auth/" + command, "userpass");
+    vault.write("auth/%s/users/ann".formatted(command), "{'password':'secret'}");
     vault.write(tuning, "{'max_lease_ttl':'1h'}");
     String snapshot = vault.snapshot();
     vault.write(tuning, "{'max_lease_ttl':'700h'}");

@@ -1,7 +1,7 @@
 /**
  * Plans what comes back as stored records, which needs a pause and no code for each engine. Start
  * reading at {@link vaultsnapshot.recovery.recover.records.PausePlanner}. The package {@code
- * paused} writes the result.
+ * write.pause} writes the result.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.records;
