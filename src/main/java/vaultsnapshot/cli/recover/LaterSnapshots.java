@@ -65,10 +65,4 @@ record LaterSnapshots(ClusterAccess access, OpenSnapshot keys) {
       return List.of();
     }
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "later snapshots";
-  }
 }

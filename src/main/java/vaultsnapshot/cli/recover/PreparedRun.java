@@ -105,10 +105,4 @@ record PreparedRun(
     }
     return failures.isEmpty() && plan.problems().isEmpty();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return plan.toString();
-  }
 }

@@ -247,10 +247,4 @@ record UndoDialog(
     }
     return isUndone;
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "dialog of an undo";
-  }
 }

@@ -89,15 +89,10 @@ final class IdentityDraft {
     replacedBy.put(id, original);
   }
 
-  /** Forgets what was decided about it, and about the one that was to give way to it. */
+  /** Forgets what was decided about it. */
   void reset(String id) {
     changed.remove(id);
     withOldMfaSecrets.remove(id);
-    from.get(id)
-        .flatMap(now::namesakeOf)
-        .map(Identity::id)
-        .filter(other -> replacedBy.remove(other, id))
-        .ifPresent(changed::remove);
   }
 
   boolean isRemoved(String id) {

@@ -99,10 +99,4 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
   public boolean isDone() {
     return wanted.isEmpty() && leftovers.stream().noneMatch(Leftover::isFailure);
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "merge";
-  }
 }

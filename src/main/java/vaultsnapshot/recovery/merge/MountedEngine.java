@@ -23,10 +23,4 @@ public record MountedEngine(Engine engine, String folder, boolean isNewAndEmpty)
   String namespaceFolder() {
     return folder.substring(0, folder.length() - engine.mount().folder().length());
   }
-
-  /** Leaves out the settings of the engine. */
-  @Override
-  public String toString() {
-    return path().text();
-  }
 }

@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
@@ -17,6 +19,8 @@ import vaultsnapshot.recovery.recover.online.MissingEngine;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.ChangedSincePlan;
 import vaultsnapshot.recovery.write.api.IdentityWrites;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.WriteLog;
@@ -29,10 +33,13 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
  * it is still as in the plan, and checks it afterwards.
  */
 public final class Recovery {
+  private static final Pattern IDENTITY =
+      Pattern.compile("(?s)(.+/)?identity/(entity|group|entity-alias)/.+");
 
   private final RecoveryRequest request;
   private final RecoveryPlan plan;
   private final Polling polling;
+
   private final Set<String> recovered = ConcurrentHashMap.newKeySet();
   private final Map<String, String> failures;
   private final Map<String, Difference> expiring;
@@ -42,6 +49,7 @@ public final class Recovery {
     this.request = plan.request();
     this.plan = plan;
     this.polling = polling;
+
     this.lostFields = new ConcurrentSkipListMap<>(plan.lostFields());
     this.failures = new ConcurrentSkipListMap<>(plan.refusals());
     this.expiring = new ConcurrentSkipListMap<>(plan.items(Decision.Action.EXPIRES));
@@ -75,7 +83,10 @@ public final class Recovery {
 
   private void writeAll(IntConsumer progress) throws IOException, InterruptedException {
     Map<String, Difference> open = new ConcurrentSkipListMap<>(plan.writes());
-    String unwritten = "It has changed since you started. Run the command again.";
+    int total = open.size();
+    // A group that only gains a member is written too, but has no line in the plan.
+    WriteLog log = new WriteLog(request.api(), done -> progress.accept(Math.min(done, total)));
+    ExplainedException unwritten = new ChangedSincePlan();
     try {
       for (ItemSource source : plan.online().sources()) {
         source
@@ -84,71 +95,47 @@ public final class Recovery {
               String path = request.show(fullPath);
               Difference planned = open.remove(path);
               if (planned != null) {
-                write(path, compare, planned);
-                progress.accept(recovered.size());
+                log.attempt(new FullPath(fullPath), () -> write(path, compare, planned));
               }
             });
       }
-      writeIdentities(open.keySet(), progress);
+      IdentityWrites.run(request.api(), plan.online().identities(), log);
+      open.keySet().stream().filter(IDENTITY.asMatchPredicate()).forEach(recovered::add);
     } catch (ExplainedException outage) {
-      unwritten = outage.getMessage();
+      unwritten = outage;
     }
+    log.failures().forEach((path, reason) -> failures.put(request.show(path.text()), reason));
+    recovered.removeAll(failures.keySet());
     // After an outage, this includes the writes that were under way.
     for (String path : plan.writes().keySet()) {
       if (!recovered.contains(path)) {
-        failures.putIfAbsent(path, unwritten);
+        failures.putIfAbsent(path, Failures.message(unwritten));
       }
     }
-  }
-
-  /**
-   * @param open the planned paths that no source has written
-   */
-  private void writeIdentities(Set<String> open, IntConsumer progress)
-      throws IOException, InterruptedException {
-    List<String> paths =
-        open.stream()
-            .filter(path -> path.matches("(?s)(.+/)?identity/(entity|group|entity-alias)/.+"))
-            .toList();
-    WriteLog log =
-        new WriteLog(
-            request.api(),
-            done -> progress.accept(recovered.size() + Math.min(done, paths.size())));
-    IdentityWrites.run(request.api(), plan.online().identities(), log);
-    log.failures().forEach((path, reason) -> failures.put(request.show(path.text()), reason));
-    paths.stream().filter(path -> !failures.containsKey(path)).forEach(recovered::add);
   }
 
   private void write(String path, Task<LiveComparison> compare, Difference planned)
       throws IOException, InterruptedException {
-    try {
-      LiveComparison now = compare.run();
-      Difference left = now.difference();
-      // An earlier item can have put it right.
-      if (left.state() != State.SAME) {
-        if (!isAsPlanned(path, left, planned)) {
-          return;
-        }
-        now.write().run();
-        left = awaitSame(compare);
-      }
-      if (left.state() != State.SAME) {
-        String rest =
-            left.state() == State.MISSING ? "it is missing" : String.join(", ", left.remarks());
-        failures.put(path, "Vault accepted it, but it still differs: " + rest);
-        return;
-      }
-      recovered.add(path);
-      // An item with a new ID now looks as if somebody had created it again.
-      if (!left.lost().isEmpty() && !left.marks().contains(Difference.Mark.CREATED_AGAIN)) {
-        lostFields.put(path, planned.losing(left.lost()).lost());
-      }
-      if (!left.remarks().isEmpty()) {
-        expiring.put(path, left);
-      }
-    } catch (ExplainedException failure) {
-      failures.put(path, failure.getMessage());
-      WriteLog.stopInOutage(request.api(), failure);
+    LiveComparison now = compare.run();
+    Difference left = now.difference();
+    // An earlier item can have put it right.
+    if (left.state() != State.SAME) {
+      ChangedSincePlan.throwUnless(isAsPlanned(path, left, planned));
+      now.write().run();
+      left = awaitSame(compare);
+    }
+    if (left.state() != State.SAME) {
+      String rest =
+          left.state() == State.MISSING ? "it is missing" : String.join(", ", left.remarks());
+      throw new ExplainedException("Vault accepted it, but it still differs: " + rest);
+    }
+    recovered.add(path);
+    // An item with a new ID now looks as if somebody had created it again.
+    if (!left.lost().isEmpty() && !left.marks().contains(Difference.Mark.CREATED_AGAIN)) {
+      lostFields.put(path, planned.losing(left.lost()).lost());
+    }
+    if (!left.remarks().isEmpty()) {
+      expiring.put(path, left);
     }
   }
 

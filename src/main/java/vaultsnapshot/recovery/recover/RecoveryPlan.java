@@ -123,10 +123,4 @@ public record RecoveryPlan(
   public boolean hasFolder() {
     return request.selection().paths().stream().anyMatch(WantedPath::isFolder);
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "plan of a recovery";
-  }
 }

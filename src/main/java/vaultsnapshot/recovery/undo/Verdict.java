@@ -39,10 +39,4 @@ public record Verdict(Merge merge, SnapshotDiff since) {
                 || change.fields().stream().anyMatch(FieldChange::credential))
         .toList();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "verdict";
-  }
 }

@@ -95,7 +95,7 @@ final class RecoverIT {
     SealedSnapshot sealed = new SealedSnapshot(() -> new ByteArrayInputStream(archive));
     List<byte[]> keys = new ArrayList<>();
     for (String key : openBao.keys().unsealKeys().subList(0, openBao.keys().threshold())) {
-      keys.add(ShamirShares.parse(key.getBytes(StandardCharsets.US_ASCII)));
+      keys.addAll(ShamirShares.findIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
     try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)))) {
       KvSecrets secrets = new KvSecrets(opened.namespace(""));

@@ -68,7 +68,7 @@ public final class OpenableSnapshots {
   public static byte[] combine(String... shares) throws IOException {
     List<byte[]> parsed = new ArrayList<>();
     for (String share : shares) {
-      parsed.add(ShamirShares.parse(share.getBytes(StandardCharsets.US_ASCII)));
+      parsed.addAll(ShamirShares.findIn(share.getBytes(StandardCharsets.US_ASCII)));
     }
     return ShamirShares.combine(parsed);
   }

@@ -9,13 +9,11 @@ import vaultsnapshot.recovery.snapshot.items.RecordName;
  * @param source the item's main record, in the first snapshot if it is there
  * @param ids what identifies the item. One that was created again can have two
  * @param paths the item's complete paths in both snapshots, and that of the engine that it tunes
- * @param wasDeleted whether it is a KV secret that was already deleted in the first snapshot
  */
-public record ChangedItem(
-    Change change, RecordName source, Set<String> ids, Set<String> paths, boolean wasDeleted) {
+public record ChangedItem(Change change, RecordName source, Set<String> ids, Set<String> paths) {
   /** Returns a change that has only one record, and no fields. */
   static ChangedItem of(Change change, RecordName source) {
-    return new ChangedItem(change, source, Set.of(source.key()), Set.of(source.path()), false);
+    return new ChangedItem(change, source, Set.of(source.key()), Set.of(source.path()));
   }
 
   /** Leaves out the record's key, which can contain the hash of a secret. */

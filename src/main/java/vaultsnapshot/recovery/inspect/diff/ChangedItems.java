@@ -176,9 +176,8 @@ final class ChangedItems {
       Optional<Change> change = change(item, scope);
       if (change.isPresent() && isIn(scope, item, change.get())) {
         Set<String> ids = item.all().map(ItemPart::id).collect(Collectors.toSet());
-        boolean wasDeleted = item.old.filter(ItemPart::isSoftDeleted).isPresent();
-        receiver.accept(
-            new ChangedItem(change.get(), item.any().source(), ids, item.paths(), wasDeleted));
+
+        receiver.accept(new ChangedItem(change.get(), item.any().source(), ids, item.paths()));
       } else if (change.isPresent()) {
         outside++;
       }

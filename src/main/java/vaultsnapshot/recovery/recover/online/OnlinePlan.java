@@ -24,10 +24,4 @@ public record OnlinePlan(
     List<String> uncompared,
     List<String> alreadyDeleted,
     List<ItemSource> sources,
-    List<Wanted.EntityOrGroup> identities) {
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "plan for the API";
-  }
-}
+    List<Wanted.EntityOrGroup> identities) {}

@@ -49,10 +49,12 @@ public final class SystemItems implements ApiItems {
           }
         };
     if (source.touches(Policies.FOLDER)) {
-      new Policies(source.live, source.products(), source.home().policies()).read(ifWanted);
+      new Policies(source.live, source.products()).read(source.home().policies(), ifWanted);
     }
     if (source.touches(Workflows.FOLDER)) {
-      readWorkflows(ifWanted);
+      for (Map.Entry<String, JsonObject> stored : source.home().workflows().entrySet()) {
+        ifWanted.accept(item(Workflows.FOLDER + stored.getKey(), stored.getValue()));
+      }
     }
     if (source.touches("quotas/") || source.touches("policies/password/")) {
       readQuotasAndPasswordPolicies(ifWanted);
@@ -70,14 +72,9 @@ public final class SystemItems implements ApiItems {
     }
   }
 
-  private void readWorkflows(Receiver<Item> receiver) throws IOException, InterruptedException {
-    for (Map.Entry<String, JsonObject> stored : source.home().workflows().entrySet()) {
-      receiver.accept(
-          new Item(
-              Workflows.FOLDER + stored.getKey(),
-              target ->
-                  SystemForms.compare(source.live, source.products(), target, stored.getValue())));
-    }
+  private Item item(String name, JsonObject stored) throws IOException, InterruptedException {
+    Products products = source.products();
+    return new Item(name, target -> SystemForms.compare(source.live, products, target, stored));
   }
 
   private void readQuotasAndPasswordPolicies(Receiver<Item> receiver)
@@ -97,11 +94,7 @@ public final class SystemItems implements ApiItems {
                 "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
         receiver.accept(new Item(name, _ -> LiveComparison.of(refusal)));
       } else {
-        Products products = source.products();
-        receiver.accept(
-            new Item(
-                name,
-                target -> SystemForms.compare(source.live, products, target, record.getValue())));
+        receiver.accept(item(name, record.getValue()));
       }
     }
   }

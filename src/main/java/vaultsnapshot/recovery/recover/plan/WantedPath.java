@@ -37,11 +37,6 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
     return new WantedPath(from, to, false);
   }
 
-  /** Asks only for moving an engine back to this path. */
-  public static WantedPath placeOf(String engine) {
-    return new WantedPath(engine, engine, true);
-  }
-
   /** Policies have two paths in the API. Their names and those of workflows are in lower case. */
   private static String spell(String path) {
     if (path.startsWith("sys/workflows/manage/")) {

@@ -98,10 +98,4 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
     return "Vault now has %s, and %s can't exist beside it. Move the new one first, for example with 'vault secrets move'."
         .formatted(Printable.line(other), Printable.line(path));
   }
-
-  /** Leaves out the settings of the engines. */
-  @Override
-  public String toString() {
-    return obstacles.toString();
-  }
 }

@@ -18,10 +18,4 @@ public record IdentityChange(
     }
     return before.get().compareWithLater(present.get()).isSame();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return item;
-  }
 }

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.snapshot.kv;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.Mount;
 
 /**
  * One version of a secret.
@@ -28,11 +27,6 @@ public record KvSecret(
   /** Returns the secret's fields. */
   public JsonObject data() {
     return value instanceof JsonObject fields ? fields : new JsonObject();
-  }
-
-  /** Returns the type and version of its engine, such as {@code KV v2}. */
-  public String engine() {
-    return metadata.isPresent() ? Mount.KV_V2 : Mount.KV_V1;
   }
 
   /** Returns only the path, so that logs never contain the data. */

@@ -15,14 +15,6 @@ public final class ShamirShares {
 
   private ShamirShares() {}
 
-  /** Parses an unseal key in hexadecimal or base64. */
-  public static byte[] parse(byte[] text) throws WrongKeyException {
-    return find(text)
-        .orElseThrow(() ->
-            new WrongKeyException(
-                "This isn't an unseal key. Enter the complete key, in hexadecimal or base64."));
-  }
-
   /**
    * Returns the unseal keys in a line. People also store or paste {@code "KEY",} or {@code Unseal
    * Key 1: KEY} or several keys in one line.

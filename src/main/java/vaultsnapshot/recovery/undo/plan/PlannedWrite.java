@@ -33,10 +33,4 @@ public record PlannedWrite(
   public FullPath path() {
     return wanted.item().path();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return path().text();
-  }
 }

@@ -40,10 +40,4 @@ public record UndoPlan(
         .map(PlannedWrite::wanted)
         .toList();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "plan of an undo";
-  }
 }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
@@ -69,10 +70,7 @@ public final class ApiWrites {
       Engine engine = inEngine.getFirst().engine();
       new SecretWrites(LiveEngine.of(api, engine), isUnchanged(engine), log).run(first, inEngine);
     }
-    Map<Boolean, List<Wanted.Item>> bySystem =
-        wanted(Wanted.Item.class).stream()
-            .collect(Collectors.partitioningBy(item -> item.engine().mount().isPermanent()));
-    writeAll(bySystem.getOrDefault(false, List.of()));
+    writeAll(item -> !item.engine().mount().isPermanent());
     // All writes above go to the paths that the engines had in the plan.
     EngineMoves moves = new EngineMoves(api, log);
     moves.repointQuotas(cluster, plan.pause());
@@ -82,7 +80,7 @@ public final class ApiWrites {
     }
     // Groups and policies can take permissions from the command's own token, so they come last.
     IdentityWrites.run(api, wanted(Wanted.EntityOrGroup.class), log);
-    writeAll(bySystem.getOrDefault(true, List.of()));
+    writeAll(item -> item.engine().mount().isPermanent());
     return log.failures();
   }
 
@@ -90,8 +88,8 @@ public final class ApiWrites {
     return plan.throughApi().stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  private void writeAll(List<Wanted.Item> items) throws IOException, InterruptedException {
-    for (Wanted.Item item : items) {
+  private void writeAll(Predicate<Wanted.Item> filter) throws IOException, InterruptedException {
+    for (Wanted.Item item : wanted(Wanted.Item.class).stream().filter(filter).toList()) {
       log.attempt(item.item().path(), () -> write(item));
     }
   }

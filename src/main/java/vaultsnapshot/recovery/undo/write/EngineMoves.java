@@ -20,12 +20,7 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
 /** Gives engines their old paths, also if one has the path of another. */
 record EngineMoves(DataApi api, WriteLog log) {
   /** An engine at its present path, and at the one that it is to get. */
-  private record Move(Engine now, Engine target) {
-    @Override
-    public String toString() {
-      return target.fullPath();
-    }
-  }
+  private record Move(Engine now, Engine target) {}
 
   /** The pause has moved successors aside, but their quotas still name the old paths. */
   void repointQuotas(PresentCluster planned, PauseContent pause)
@@ -72,11 +67,5 @@ record EngineMoves(DataApi api, WriteLog log) {
     LiveEngine live = LiveEngine.of(api, now);
     ChangedSincePlan.throwUnless(live.isUnchanged());
     Remount.move(live, target);
-  }
-
-  /** Leaves out the token. */
-  @Override
-  public String toString() {
-    return "moves of engines";
   }
 }

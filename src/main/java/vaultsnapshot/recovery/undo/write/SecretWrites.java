@@ -93,10 +93,4 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
       return Optional.of(secret.currentVersion()).filter(_ -> wants(secret.name()));
     }
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return live.path();
-  }
 }

@@ -77,10 +77,4 @@ public record ApiForms(LiveEngine live, Products products) {
         .comparer()
         .compare(name);
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return live.path();
-  }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
@@ -76,11 +77,6 @@ public final class IdentityWrites {
     }
   }
 
-  @FunctionalInterface
-  private interface WriteStep {
-    void run(Write write) throws IOException, InterruptedException;
-  }
-
   private IdentityWrites(DataApi api, List<Wanted.EntityOrGroup> writes, WriteLog log) {
     this.engine = LiveEngine.of(api, writes.getFirst().engine().engine());
     this.writes = writes.stream().map(Write::of).toList();
@@ -127,10 +123,10 @@ public final class IdentityWrites {
     forEach(this::requireWritten);
   }
 
-  private void forEach(WriteStep step) throws IOException, InterruptedException {
+  private void forEach(Receiver<Write> step) throws IOException, InterruptedException {
     for (Write write : writes) {
       if (!hasFailed(write)) {
-        log.attemptPart(write.path(), () -> step.run(write));
+        log.attemptPart(write.path(), () -> step.accept(write));
       }
     }
   }

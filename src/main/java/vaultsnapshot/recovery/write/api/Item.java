@@ -44,10 +44,4 @@ public record Item(String name, Comparer comparer, Content<Difference> inNewEngi
         () -> inNewEngine.read().losing(fields.read()),
         suffix);
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return name;
-  }
 }

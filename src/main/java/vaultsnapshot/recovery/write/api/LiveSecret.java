@@ -18,7 +18,6 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** A KV secret in the live cluster, as it was when this object was created. */
 public final class LiveSecret {
-  public static final String DELETE_AFTER = "delete_version_after";
 
   /** The settings of a new secret. */
   private static final JsonObject NEW_METADATA =
@@ -27,7 +26,7 @@ public final class LiveSecret {
           0,
           "cas_required",
           false,
-          DELETE_AFTER,
+          "delete_version_after",
           "0s",
           "custom_metadata",
           Json.of(),

@@ -102,7 +102,7 @@ public final class MountSettings {
   }
 
   /** Compares stored settings with those of an engine that exists. */
-  public static LiveComparison compare(Mount stored, LiveEngine engine)
+  static LiveComparison compare(Mount stored, LiveEngine engine)
       throws IOException, InterruptedException {
     return compare(stored, engine, State.LOSES_VALUE);
   }

@@ -20,12 +20,8 @@ import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 
-/**
- * Policies.
- *
- * @param policies by their names
- */
-public record Policies(LiveEngine system, Products products, Map<String, JsonObject> policies) {
+/** Compares and writes ACL policies. */
+public record Policies(LiveEngine system, Products products) {
   public static final String FOLDER = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
@@ -55,7 +51,9 @@ public record Policies(LiveEngine system, Products products, Map<String, JsonObj
       @SerializedName("AllowSlashesInIdentityTemplates") Optional<Boolean> allowsSlashes,
       @SerializedName("AllowWildcardsInIdentityTemplates") Optional<Boolean> allowsWildcards) {}
 
-  public void read(Receiver<Item> receiver) throws IOException, InterruptedException {
+  /** Makes items of the stored policies, which it gets by their names. */
+  public void read(Map<String, JsonObject> policies, Receiver<Item> receiver)
+      throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
       if (!BUILT_IN.contains(policy.getKey())) {
         String name = FOLDER + policy.getKey();
@@ -131,11 +129,5 @@ public record Policies(LiveEngine system, Products products, Map<String, JsonObj
     return live.isEmpty() && end.isPresent()
         ? comparison.with(Difference.of(State.MISSING, List.of("it expires at " + end.get())))
         : comparison;
-  }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return FOLDER;
   }
 }

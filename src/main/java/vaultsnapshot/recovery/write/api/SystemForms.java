@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RateLimits;
@@ -23,7 +22,7 @@ public final class SystemForms {
       LiveEngine system, Products products, String name, JsonObject stored)
       throws IOException, InterruptedException {
     if (name.startsWith(Policies.FOLDER)) {
-      return new Policies(system, products, Map.of()).compareStored(name, stored);
+      return new Policies(system, products).compareStored(name, stored);
     }
     if (name.startsWith(Workflows.FOLDER)) {
       return new Workflows(system, products).compare(name, stored);

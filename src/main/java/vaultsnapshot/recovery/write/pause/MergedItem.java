@@ -95,10 +95,4 @@ public record MergedItem(
         ? RestoredMount.connect(api, mount.path(), last).stream().toList()
         : List.of();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return path;
-  }
 }

@@ -105,10 +105,4 @@ public record PausePlan(
         ? items.stream().filter(MergedItem::isCachedByStandbys).map(MergedItem::path).toList()
         : List.of();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return "plan of a pause";
-  }
 }

@@ -24,10 +24,4 @@ public record PresentCluster(
   public OpenSnapshot snapshot() {
     return engines.snapshot();
   }
-
-  /** Leaves out the cluster's data. */
-  @Override
-  public String toString() {
-    return target.address().toString();
-  }
 }

@@ -26,10 +26,4 @@ public record IdOwner(Kind kind, String path, Engine engine, String apiPath) {
       case ROLE -> "with its old role ID (if the role exists, that needs --old-credentials)";
     };
   }
-
-  /** Leaves out the engine's settings. */
-  @Override
-  public String toString() {
-    return path;
-  }
 }

@@ -95,7 +95,7 @@ final class SnapshotRewriterIT {
   private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
     List<byte[]> keys = new ArrayList<>();
     for (String key : unsealKeys) {
-      keys.add(ShamirShares.parse(key.getBytes(StandardCharsets.US_ASCII)));
+      keys.addAll(ShamirShares.findIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
     return new SealedSnapshot(() -> Files.newInputStream(file))
         .unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)));

@@ -20,9 +20,8 @@ final class PoliciesTest {
     List<Item> items = new ArrayList<>();
     new Policies(
             new LiveEngine(vault.session().data(""), "sys/", Json.of(), true),
-            new Products(true, true),
-            Map.of("a", stored))
-        .read(items::add);
+            new Products(true, true))
+        .read(Map.of("a", stored), items::add);
 
     Item policy = items.getFirst();
     assertThat(policy.comparer().compare(policy.name()).difference().lost())

@@ -15,11 +15,11 @@ import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
@@ -150,8 +150,8 @@ public final class KvItems implements ApiItems, KvSecrets.Choice {
     if (!source.live.isVersioned() || oldSettings.isEmpty()) {
       return List.of();
     }
-    Fields fields = Fields.ofApi().withDefaults(Json.of(LiveSecret.DELETE_AFTER, "0s"));
-    Item item = new JsonItem(oldSettings, fields).asSettings(SETTINGS, source.live);
+
+    Item item = new JsonItem(oldSettings, SecretState.FIELDS).asSettings(SETTINGS, source.live);
     if (!hasSecretNamedLikeSettings) {
       return List.of(item);
     }
