@@ -73,6 +73,7 @@ final class ArchitectureTest {
           "recovery.write.references",
           "recovery.merge",
           "recovery.restore",
+          "recovery.access",
           "recovery.inspect.diff",
           "recovery.inspect.usage",
           "recovery.foreign",

@@ -61,6 +61,14 @@ record LeftoverTexts(
       case BOUND_TO_PASSWORD ->
           "keeps its present %s, because the password or key that belongs to it has changed too"
               .formatted(all);
+      case BOUND_TO_SETTINGS ->
+          "keeps its present policies, because the old ones were meant for other settings: %s"
+              .formatted(all);
+      case LIFTS_REVOCATION ->
+          "stays, because the old list lacks certificates that are revoked now";
+      case DESTROYED_LATER ->
+          "doesn't get its old value, because version %s was destroyed after %s"
+              .formatted(all, end);
       case NAME_TAKEN -> "%s is in its old place".formatted(path);
       case ALIAS_TAKEN ->
           "it doesn't get its old alias, because an alias of %s is in the way".formatted(path);
@@ -128,15 +136,14 @@ record LeftoverTexts(
     String variable =
         namespace.isEmpty() ? "" : "VAULT_NAMESPACE=" + Printable.shellWord(namespace) + " ";
     String command = variable + "vault-snapshot undo " + Printable.shellWord(from);
+    String second = to.map(snapshot -> " " + Printable.shellWord(snapshot)).orElse("");
     return switch (conflict.reason()) {
       case BOUND_TO_PASSWORD ->
           "To take it back with the old password, run: %s%s --path %s --old-credentials %s%s"
-              .formatted(
-                  command,
-                  to.map(snapshot -> " " + Printable.shellWord(snapshot)).orElse(""),
-                  word(path),
-                  word(path),
-                  sharedOptions);
+              .formatted(command, second, word(path), word(path), sharedOptions);
+      case LIFTS_REVOCATION ->
+          "To let those certificates log in again, run: %svault-snapshot recover %s --overwrite --snapshot %s%s"
+              .formatted(variable, word(path), Printable.shellWord(from), sharedOptions);
       case ENGINE_DISABLED ->
           "To bring back the engine anyway, run: %s --path %s%s"
               .formatted(command, word(other), sharedOptions);
@@ -144,7 +151,10 @@ record LeftoverTexts(
           "To take it back anyway, %srun: %s %s%s"
               .formatted(
                   firstStep(conflict.reason(), other),
-                  command,
+                  // Once the name is free, later edits of the item can stay.
+                  conflict.reason() == Reason.NAME_TAKEN && !other.isFolder()
+                      ? command + second
+                      : command,
                   only(path, differing),
                   sharedOptions);
     };

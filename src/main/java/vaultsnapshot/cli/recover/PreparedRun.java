@@ -76,6 +76,7 @@ record PreparedRun(
             plan.request()::show,
             plan.problems().keySet(),
             onlyCounts);
+    plan.access().destroyAdvice().ifPresent(access.context()::print);
     if (onlyCounts) {
       boolean all = works && plan.problems().isEmpty();
       access

@@ -61,9 +61,13 @@ record RecoverDialog(
       throws IOException, InterruptedException {
     RecoveryPlan plan = run.plan();
     Instant takenAt = run.file().takenAt(opened);
-    if (RecoverTexts.hasItems(plan)) {
+    FolderCounts folders = options.folders(context());
+    String changes =
+        RecoverTexts.access(plan, folders)
+            + (RecoverTexts.hasItems(plan) ? RecoverTexts.plan(plan, folders) : "");
+    if (!changes.isEmpty()) {
       context().print("Compared with the snapshot of %s:".formatted(takenAt));
-      context().print(RecoverTexts.plan(plan, options.folders(context())));
+      context().print(changes.strip());
     }
     if (couldKeepIds) {
       context().print(RecoverTexts.EXACT_KEEPS_IDS);

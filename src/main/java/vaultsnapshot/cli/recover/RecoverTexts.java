@@ -37,17 +37,34 @@ final class RecoverTexts {
     return plan.same() > 0 || plan.decisions().size() > plan.pause().engines().size();
   }
 
+  /** Returns whole lines about the writes that concern access. No other list has these. */
+  static String access(RecoveryPlan plan, FolderCounts folders) {
+    Section section = Section.ofAccess(false).marking(plan.paused());
+    plan.decisions()
+        .forEach((path, decision) -> {
+          if (plan.access().has(path)) {
+            List<String> remarks = decision.difference().remarks();
+            section
+                .add(path, decision.action() == Action.ADD ? List.of("comes back") : List.of())
+                .add(path, remarks)
+                .add(path, plan.access().describe(path, folders == FolderCounts.NEVER));
+          }
+        });
+    return section.text(folders);
+  }
+
   static String plan(RecoveryPlan plan, FolderCounts folders) {
     Map<String, Difference> missing = plan.items(Action.ADD);
+    Map<String, Difference> replaced = plan.items(Action.REPLACE);
+    missing.keySet().removeIf(plan.access()::has);
+    replaced.keySet().removeIf(plan.access()::has);
     plan.pause()
         .engines()
         .forEach(engine -> missing.remove(plan.request().show(engine.fullPath())));
     StringBuilder text = new StringBuilder(engines(plan, folders));
     text.append(list("Missing in Vault", missing).marking(plan.paused()).text(folders))
         .append(
-            list("Different, and will be replaced", plan.items(Action.REPLACE))
-                .marking(plan.paused())
-                .text(folders))
+            list("Different, and will be replaced", replaced).marking(plan.paused()).text(folders))
         .append(unchanged(plan, plan.items(Action.EXPIRES)))
         .append(lost(plan.lostFields()))
         .append("The same: ")

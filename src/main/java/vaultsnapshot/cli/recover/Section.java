@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.access.AccessChanges;
 
 /** A heading with a line for each path. It prints nothing without a path. */
 final class Section {
@@ -26,6 +27,9 @@ final class Section {
   private final Map<String, List<String>> advice = new HashMap<>();
   private final Set<String> paused = new HashSet<>();
 
+  /** Whether lines with remarks are folded too. */
+  private boolean foldsRemarks;
+
   Section(String title) {
     this(title, true);
   }
@@ -36,6 +40,14 @@ final class Section {
   Section(String title, boolean hasColumns) {
     this.title = title;
     this.hasColumns = hasColumns;
+  }
+
+  /** Returns the section that stands first. Each of its lines has a remark. */
+  static Section ofAccess(boolean hasColumns) {
+    Section section =
+        new Section(AccessChanges.HEADING + ". To leave one out, add --exclude PATH", hasColumns);
+    section.foldsRemarks = true;
+    return section;
   }
 
   Section add(String path, Collection<String> more) {
@@ -62,12 +74,15 @@ final class Section {
     return remarks.size();
   }
 
-  /** Returns whole lines. Many paths without remarks can be shortened to their folders. */
+  /** Returns whole lines. Many paths can be shortened to their folders. */
   String text(FolderCounts folders) {
     FolderCounts.Summary summary =
         folders.summarize(
             remarks.keySet().stream()
-                .filter(path -> remarksOf(path).isEmpty() && !paused.contains(path))
+                .filter(path ->
+                    foldsRemarks
+                        ? !advice.containsKey(path)
+                        : (remarksOf(path).isEmpty() && !paused.contains(path)))
                 .toList());
     int width =
         remarks.keySet().stream()

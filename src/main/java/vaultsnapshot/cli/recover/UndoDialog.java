@@ -238,6 +238,7 @@ record UndoDialog(
     try (PresentClusterReader afterwards = new PresentClusterReader(access)) {
       verdict = Verdict.of(accident, choice, afterwards.readWithAnyToken());
     }
+    written.plan().access().destroyAdvice().ifPresent(context()::print);
     context().print(texts.whatStayed(verdict));
     boolean isUndone = verdict.merge().isDone() && written.works() && written.failures().isEmpty();
     if (isUndone) {

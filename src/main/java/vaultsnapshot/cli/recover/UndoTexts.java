@@ -70,8 +70,7 @@ record UndoTexts(
    */
   String plan(
       UndoPlan plan, List<FullPath> added, Map<String, String> later, List<FullPath> differing) {
-    Section access =
-        new Section("Gets access again. Add --exclude PATH for what was removed on purpose");
+    Section access = Section.ofAccess(true);
     Section comesBack = new Section("Comes back");
     Section goesBack = new Section("Goes back");
     Section conflicts = new Section(CONFLICTS);
@@ -82,8 +81,11 @@ record UndoTexts(
 
     Map<FullPath, Section> homes = new HashMap<>();
     plan.writes().stream()
-        .filter(PlannedWrite::givesAccess)
+        .filter(write -> plan.access().has(leftovers.show(write.path())))
         .forEach(write -> homes.put(write.path(), access));
+    plan.leftovers().stream()
+        .filter(leftover -> leftover.reason().protectsAccess())
+        .forEach(leftover -> homes.put(leftover.item().path(), access));
     pathsOf(plan.leftovers(), Reason.Kind.CONFLICT)
         .forEach(path -> homes.putIfAbsent(path, conflicts));
     pathsOf(plan.leftovers(), Reason.Kind.IMPOSSIBLE)
@@ -99,6 +101,7 @@ record UndoTexts(
       Section section = homes.computeIfAbsent(write.path(), _ -> goesBack);
       boolean saysIt = section.equals(comesBack) || !write.comesBack();
       section.add(path, saysIt ? List.of() : List.of("comes back")).add(path, write.remarks());
+      section.add(path, plan.access().describe(path, listsAll()));
       section.add(path, plan.warnings().getOrDefault(write.path(), List.of()));
       if (later.containsKey(path)) {
         section.advise(
@@ -110,7 +113,11 @@ record UndoTexts(
     }
     for (Leftover leftover : plan.leftovers()) {
       Section own = leftover.reason() == Reason.KEPT_CREDENTIALS ? kept : leftOut;
-      add(leftover, homes.computeIfAbsent(leftover.item().path(), _ -> own));
+      Section home = homes.computeIfAbsent(leftover.item().path(), _ -> own);
+      if (home.equals(access) && leftover.reason().kind() == Reason.Kind.CONFLICT) {
+        home.add(leftovers.show(leftover.item().path()), List.of("conflict"));
+      }
+      add(leftover, home);
     }
     adviseOnConflicts(plan.leftovers(), homes::get, differing);
     added.stream()

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.ItemChanges;
 import vaultsnapshot.recovery.restore.Rotations;
@@ -74,6 +75,20 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
         + row("", hint());
   }
 
+  /** Returns the row that stands before all other changes. */
+  String access() {
+    AccessChanges access = consequences.access();
+    return row(
+        "Access",
+        list(
+            AccessChanges.HEADING + ":",
+            access.remarks().keySet().stream()
+                .map(path ->
+                    (path + ": " + String.join("; ", access.describe(path, listAll)))
+                        .replaceFirst(": $", ""))
+                .toList()));
+  }
+
   private static String key(Rotations.LostKey key) {
     List<Long> versions = key.versions();
     if (versions.isEmpty()) {
@@ -101,15 +116,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
         .revivedRootTokens()
         .forEach(created -> lines.add("the root token that was created at " + created));
     lines.addAll(byRole(consequences.leases().revived()));
-    consequences
-        .secretIds()
-        .revived()
-        .forEach((role, count) -> lines.add(role + ": " + Amounts.count(count, "secret ID")));
-    consequences.items().ifPresent(items -> lines.addAll(items.certificates()));
-    return list("These were revoked or used up since the snapshot, and work again:", lines)
-        + list(
-            "These logins and policies were deleted or changed. They allow again what they allowed then:",
-            consequences.items().map(ItemChanges::permissions).orElse(List.of()));
+    return list("These tokens were revoked or used up since the snapshot, and work again:", lines);
   }
 
   private List<Lease> forgotten(boolean tokens) {

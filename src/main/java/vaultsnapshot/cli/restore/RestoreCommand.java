@@ -112,7 +112,9 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Read the unseal keys for the plan's checks, also with --confirm.")
   private boolean decrypt;
 
-  @Option(names = "--list-all", description = "Show every path, token and lease in the plan.")
+  @Option(
+      names = {"--list-all", "--all"},
+      description = "Show every path, token and lease in the plan.")
   private boolean listAll;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
@@ -357,6 +359,10 @@ public final class RestoreCommand implements Callable<Integer> {
     context.print(NextSteps.after(plan, result).stripTrailing());
     printRepair(plan, stored);
     if (plan.oldCluster() != OldCluster.RUNS) {
+      plan.review()
+          .consequences()
+          .flatMap(found -> found.access().destroyAdvice())
+          .ifPresent(context::print);
       printLines(ClientTexts.clients(plan.review().consequences(), listAll));
     }
     boolean usesBucket =

@@ -62,6 +62,10 @@ public final class RestoreTexts {
                     target.node().raftAppliedIndex()))
         + row("Kind", kind(plan))
         + row("Data now", target.contents().describe())
+        + plan.review()
+            .consequences()
+            .map(found -> new ConsequenceTexts(found, listAll).access())
+            .orElse("")
         + row("Lost", lost(plan), plan.review().isCompared() ? "" : lostUnseen(target))
         + plan.review()
             .consequences()
@@ -189,7 +193,10 @@ public final class RestoreTexts {
       return reason;
     }
     boolean hasPresentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
-    return "Whether keys or passwords were rotated since the snapshot. Newer ciphertexts then can't be read, and Vault can't log in to its databases."
+    return (hasPresentData
+            ? "Who gets in again: all that was revoked, deleted or restricted since the snapshot.\n"
+            : "")
+        + "Whether keys or passwords were rotated since the snapshot. Newer ciphertexts then can't be read, and Vault can't log in to its databases."
         + (hasPresentData && !hasBackup ? " With --no-backup, these are lost for good." : "")
         + (review.consequences().isPresent()
             ? ""

@@ -66,6 +66,7 @@ public final class FieldMerge {
   private final Set<String> conflicts = new TreeSet<>();
   private final Set<String> editedBeside = new TreeSet<>();
   private final Set<String> boundToPassword = new TreeSet<>();
+  private final Set<String> boundToSettings = new TreeSet<>();
 
   /**
    * What becomes of an item.
@@ -75,16 +76,18 @@ public final class FieldMerge {
    * @param conflicts the fields that stay, although the accident has changed them
    * @param editedBeside the other fields that were edited later, and count as one with those
    * @param boundToPassword the names and addresses that stay, because their password has changed
+   * @param boundToSettings the settings because of which a login keeps its policies
    */
   public record Result(
       JsonObject fields,
       boolean writes,
       List<String> conflicts,
       List<String> editedBeside,
-      List<String> boundToPassword) {
+      List<String> boundToPassword,
+      List<String> boundToSettings) {
     /** Returns the same result for an item of which other records must be written. */
     Result writing() {
-      return new Result(fields, true, conflicts, editedBeside, boundToPassword);
+      return new Result(fields, true, conflicts, editedBeside, boundToPassword, boundToSettings);
     }
 
     /** Leaves out the cluster's data. */
@@ -109,11 +112,26 @@ public final class FieldMerge {
    */
   public static Result of(
       Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
-    FieldMerge merge = new FieldMerge(rules, from, to, now);
-    Set<String> settled = merge.mergeCredentials(oldCredentials);
-    merge.mergeSettings(settled);
-    merge.keepLifetimesValid();
+    return merged(rules, from, to, now, oldCredentials).result(from, now);
+  }
+
+  /**
+   * Like {@link #of}, for a user, a role or a login method. Its policies go back only together with
+   * its settings, which say who may log in.
+   */
+  static Result ofLogin(
+      Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
+    FieldMerge merge = merged(rules, from, to, now, oldCredentials);
+    merge.keepPoliciesWithSettings();
     return merge.result(from, now);
+  }
+
+  private static FieldMerge merged(
+      Fields rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
+    FieldMerge merge = new FieldMerge(rules, from, to, now);
+    merge.mergeSettings(merge.mergeCredentials(oldCredentials));
+    merge.keepLifetimesValid();
+    return merge;
   }
 
   /** Returns the fields that this has decided about. */
@@ -191,6 +209,20 @@ public final class FieldMerge {
     }
   }
 
+  /** Taking a policy away is no safer than giving one, because it can deny. */
+  private void keepPoliciesWithSettings() {
+    List<String> policies = rules.differing(POLICIES, merged, now);
+    if (!policies.isEmpty()) {
+      rules.differing(from, merged).stream()
+          .filter(field -> !POLICIES.contains(field) && !ALONE.matcher(field).matches())
+          .filter(field -> !rules.credentials().contains(field))
+          .forEach(boundToSettings::add);
+    }
+    if (!boundToSettings.isEmpty()) {
+      Fields.copy(policies, now, merged);
+    }
+  }
+
   private void keepLifetimesValid() {
     MAXIMUMS.forEach((lifetime, maximum) -> {
       List<String> both = List.of(lifetime, maximum);
@@ -241,7 +273,8 @@ public final class FieldMerge {
         writes,
         List.copyOf(conflicts),
         List.copyOf(editedBeside),
-        List.copyOf(boundToPassword));
+        List.copyOf(boundToPassword),
+        List.copyOf(boundToSettings));
   }
 
   private boolean isAlwaysList(String field) {

@@ -96,11 +96,14 @@ public final class IdentityMerge {
 
   private void revertEdit(Identity old, Identity after) {
     Optional<Identity> now = draft.now.get(old.id());
-    if (!RULES.differing(old.settings(), after.settings()).isEmpty()) {
-      if (now.isEmpty()) {
+    boolean hasOtherSettings = !RULES.differing(old.settings(), after.settings()).isEmpty();
+    if (now.isEmpty()) {
+      if (hasOtherSettings || !linksAfterAccident(old).equals(linksAfterAccident(after))) {
         draft.leave(old.id(), Reason.DELETED_LATER, List.of());
-        return;
       }
+      return;
+    }
+    if (hasOtherSettings) {
       FieldMerge.Result result =
           FieldMerge.of(RULES, old.settings(), after.settings(), now.get().settings(), false);
       if (result.writes()) {
@@ -110,9 +113,16 @@ public final class IdentityMerge {
         draft.leave(old.id(), Reason.EDITED_AGAIN, result.conflicts());
       }
     }
-    if (now.isPresent() && old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {
+    if (old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {
       mergeMfaSecrets(old);
     }
+  }
+
+  /** Returns a group's members and parents. Deleting one of those is no edit of the group. */
+  private Set<Membership> linksAfterAccident(Identity group) {
+    return Membership.storedIn(group)
+        .filter(link -> draft.to.get(link.other()).isPresent())
+        .collect(Collectors.toSet());
   }
 
   private void mergeMfaSecrets(Identity old) {

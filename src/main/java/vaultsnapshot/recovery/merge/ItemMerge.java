@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
@@ -70,7 +71,9 @@ final class ItemMerge {
       return Merge.NOTHING;
     }
     return states.inEngine(
-        engine.get(), item, present -> revertEdit(item, present, stored, to.get()));
+        engine.get(),
+        item,
+        present -> revertEdit(item, present, withoutLaterLosses(stored, to.get()), to.get()));
   }
 
   private boolean isChosen(StoredItem stored) {
@@ -104,6 +107,17 @@ final class ItemMerge {
     return Merge.ofFields(item, result, () -> new Wanted.Item(item, engine, now, wanted, false));
   }
 
+  /** A secret ID that has vanished after the accident was revoked on purpose, or is used up. */
+  private StoredItem withoutLaterLosses(StoredItem old, StoredItem to) {
+    Set<String> lost = new HashSet<>(to.secretIdKeys(_ -> true));
+    states.now.item(old.id()).ifPresent(now -> lost.removeAll(now.records().keySet()));
+    return old.withoutSecretIds(lost);
+  }
+
+  private static Set<String> serialsIn(JsonObject revocationList) {
+    return Json.objectOrEmpty(revocationList, "serials").keySet();
+  }
+
   /** Merges an item that the accident has edited. */
   private Merge revertEdit(ItemRef item, Engine engine, StoredItem old, StoredItem to) {
     Optional<StoredItem> now = states.now.item(old.id());
@@ -123,7 +137,15 @@ final class ItemMerge {
     boolean oldCredentials =
         choice.wantsOldCredentials(item) && (touchedCredentials || touchedAccount);
     FieldMerge.Result result =
-        FieldMerge.of(rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials);
+        old.source().isOfLoginMethod()
+            ? FieldMerge.ofLogin(
+                rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials)
+            : FieldMerge.of(
+                rulesOf(old), old.fields(), to.fields(), now.get().fields(), oldCredentials);
+    if (old.source().isRevocationList()
+        && !serialsIn(result.fields()).containsAll(serialsIn(now.get().fields()))) {
+      return Merge.leaving(item, Reason.LIFTS_REVOCATION);
+    }
     List<String> lost = new ArrayList<>(old.credentialsLostIn(now.get()));
     lost.retainAll(old.credentialsLostIn(to));
     if (oldCredentials && !lost.isEmpty() && old.source().type().isKey()) {

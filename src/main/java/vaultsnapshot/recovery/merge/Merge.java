@@ -79,7 +79,8 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
     return (result.writes() ? writing(write.get()) : NOTHING)
         .noting(item, Reason.EDITED_AGAIN, apiNames(result.conflicts()))
         .noting(item, Reason.EDITED_BESIDE, apiNames(result.editedBeside()))
-        .noting(item, Reason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()));
+        .noting(item, Reason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()))
+        .noting(item, Reason.BOUND_TO_SETTINGS, apiNames(result.boundToSettings()));
   }
 
   static List<String> apiNames(List<String> fields) {

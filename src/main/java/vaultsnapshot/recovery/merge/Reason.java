@@ -19,6 +19,15 @@ public enum Reason {
   NOT_COMPARED(Kind.CONFLICT),
   /** The details name the fields that would only work with the old password. */
   BOUND_TO_PASSWORD(Kind.CONFLICT),
+  /** A login keeps its present policies. The details name the settings that differ. */
+  BOUND_TO_SETTINGS(Kind.CONFLICT),
+  /** The old list of revoked certificates lacks some that the present one has. */
+  LIFTS_REVOCATION(Kind.CONFLICT),
+  /**
+   * The version with a KV secret's old value was destroyed after the accident. The detail is its
+   * number.
+   */
+  DESTROYED_LATER(Kind.CONFLICT),
   /** The detail is the path of what has its old name or path now. */
   NAME_TAKEN(Kind.CONFLICT),
   /** The detail is the path of the entity or group that has an alias in its alias's place. */
@@ -78,5 +87,10 @@ public enum Reason {
 
   public Kind kind() {
     return kind;
+  }
+
+  /** Returns whether it is a conflict only because somebody could get in otherwise. */
+  public boolean protectsAccess() {
+    return this == BOUND_TO_SETTINGS || this == LIFTS_REVOCATION;
   }
 }

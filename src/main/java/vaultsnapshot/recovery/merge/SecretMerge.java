@@ -77,6 +77,12 @@ final class SecretMerge {
     }
     FieldMerge.Result result =
         FieldMerge.of(SecretState.FIELDS, old.fields(), to.fields(), now.get().fields(), false);
+    String version = Long.toString(old.version());
+    if (now.get().destroyed().contains(version)
+        && !to.destroyed().contains(version)
+        && !Json.text(result.fields(), FieldMerge.VALUE).equals(now.get().hash())) {
+      return Merge.leaving(item, Reason.DESTROYED_LATER, version);
+    }
     boolean needsVersion =
         gotAnEnd(old, to)
             && now.get().writtenAt().equals(to.writtenAt())

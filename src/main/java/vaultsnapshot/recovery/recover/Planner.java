@@ -18,6 +18,9 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.access.LiveHolders;
+import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner;
 import vaultsnapshot.recovery.recover.online.ApiIds;
@@ -327,10 +330,24 @@ final class Planner {
         all.same(),
         paused,
         all.pauseReplacesApi(),
+        findAccessChanges(all, pause),
         throughApi,
         pause,
         pause.isEmpty() ? Map.of() : findObstacles(all, pause),
         absent);
+  }
+
+  private AccessChanges findAccessChanges(Findings all, PauseContent pause)
+      throws IOException, InterruptedException {
+    return AccessChanges.of(
+        all.decisions().keySet().stream().filter(all::writes).toList(),
+        List.of(snapshot),
+        namespace ->
+            pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
+                ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
+                : LiveHolders.read(request.api().in(namespace)),
+        pause.secretIdsFrom(snapshot),
+        request::show);
   }
 
   private Map<String, String> findObstacles(Findings all, PauseContent content)

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
@@ -35,6 +36,7 @@ public record RecoveryPlan(
     int same,
     Set<String> paused,
     boolean pauseReplacesApi,
+    AccessChanges access,
     OnlinePlan online,
     PauseContent pause,
     Map<String, String> obstacles,

@@ -8,8 +8,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
@@ -29,20 +32,23 @@ public record Access(
   /**
    * @param token what the cluster says about the command's token; empty if it refuses that
    * @param takenAt the snapshot's time
+   * @param expiring the tokens and leases that come back expired
    */
   static Access of(
       ClusterComparison comparison,
       boolean rewritten,
       Decrypted data,
       Optional<JsonObject> token,
-      Optional<Instant> takenAt)
+      Optional<Instant> takenAt,
+      List<Lease> expiring)
       throws IOException {
     Optional<OpenSnapshot> kept = data.present().filter(_ -> rewritten);
     boolean ends =
         token.isPresent()
             && !(rewritten && RootTokens.isRoot(token.get()))
             && (comparison.source() == ClusterComparison.Source.OTHER_CLUSTER
-                || takenAt.filter(time -> isStoredSince(token.get(), time)).isPresent());
+                || takenAt.filter(time -> isStoredSince(token.get(), time)).isPresent()
+                || isAmong(token.get(), expiring, data));
     return new Access(
         kept.isPresent() && !RootTokens.in(kept.get()).isEmpty(),
         kept.isPresent() && (comparison.target().seal().isShamir() || hasRecoveryKeys(kept.get())),
@@ -55,6 +61,23 @@ public record Access(
   private static boolean isStoredSince(JsonObject token, Instant time) {
     return !Json.text(token, "type").orElse("").equals("batch")
         && Json.wholeNumber(token, "creation_time").orElse(0L) > time.getEpochSecond();
+  }
+
+  /**
+   * A lease has only a hash of its token, and the token's record under that hash has the accessor.
+   */
+  private static boolean isAmong(JsonObject token, List<Lease> leases, Decrypted data)
+      throws IOException {
+    Set<String> keys =
+        leases.stream()
+            .filter(lease ->
+                lease.isToken() && Json.text(token, "path").equals(Optional.of(lease.path())))
+            .map(lease -> "sys/token/id/" + LeaseChanges.storedName(lease.id()))
+            .collect(Collectors.toSet());
+    return !keys.isEmpty()
+        && data.snapshot().orElseThrow().getAll(keys).values().stream()
+            .flatMap(record -> Json.object(new String(record, UTF_8)).stream())
+            .anyMatch(stored -> Json.text(stored, "accessor").equals(Json.text(token, "accessor")));
   }
 
   /** This record isn't encrypted. */

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.Lease;
@@ -19,6 +20,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  */
 public record Consequences(
     Optional<ItemChanges> items,
+    AccessChanges access,
     Rotations rotations,
     LeaseChanges leases,
     SecretIds secretIds,
@@ -28,7 +30,7 @@ public record Consequences(
    * @param present a fresh snapshot of the target, if that has the same data at a later time
    */
   static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> present, Instant now)
-      throws IOException {
+      throws IOException, InterruptedException {
     SharedSecrets secrets = SharedSecrets.read(snapshot);
     SecretIds secretIds = SecretIds.of(snapshot, present, now);
     boolean hasTransitKey =
@@ -36,14 +38,16 @@ public record Consequences(
     if (present.isEmpty()) {
       return new Consequences(
           Optional.empty(),
+          AccessChanges.NONE,
           Rotations.in(secrets, now),
           LeaseChanges.in(snapshot, now),
           secretIds,
           hasTransitKey);
     }
+    SnapshotDiff diff = SnapshotDiff.between(snapshot, present.get(), Scope.EVERYTHING);
     return new Consequences(
-        Optional.of(
-            ItemChanges.of(SnapshotDiff.between(snapshot, present.get(), Scope.EVERYTHING))),
+        Optional.of(ItemChanges.of(diff)),
+        RestoredAccess.of(snapshot, present.get(), diff, secretIds.revived()),
         Rotations.between(secrets, SharedSecrets.read(present.get()), now),
         LeaseChanges.between(snapshot, present.get(), now),
         secretIds,

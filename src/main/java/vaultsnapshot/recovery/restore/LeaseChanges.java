@@ -112,7 +112,7 @@ public record LeaseChanges(
   }
 
   /** Returns the random end of an ID or key, without the namespace's ID that can follow it. */
-  private static String storedName(String id) {
+  static String storedName(String id) {
     String name = id.substring(id.lastIndexOf('/') + 1);
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }

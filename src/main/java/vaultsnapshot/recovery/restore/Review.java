@@ -3,9 +3,11 @@ package vaultsnapshot.recovery.restore;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Declarations;
 
@@ -55,9 +57,10 @@ public record Review(
     }
     Optional<JsonObject> token =
         Task.unlessRefused(() -> api.read("auth/token/lookup-self")).flatMap(found -> found);
+    List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
     boolean rewritten = replacement instanceof RewrittenRestore;
     Optional<Access> access =
-        checks.attempt(() -> Access.of(comparison, rewritten, data, token, takenAt));
+        checks.attempt(() -> Access.of(comparison, rewritten, data, token, takenAt, expiring));
     return new Review(
         fitted.orElse(replacement),
         declared,

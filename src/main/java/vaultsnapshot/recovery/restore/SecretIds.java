@@ -7,15 +7,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Mount;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
@@ -26,11 +24,11 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 /**
  * What a restore does to the secret IDs of AppRoles.
  *
- * @param revived how many of each role were destroyed or used up since the snapshot
+ * @param revived those that were destroyed or used up since the snapshot
  * @param needed the roles whose clients may have no secret ID for their next login: it is for few
  *     uses, or newer than the snapshot
  */
-public record SecretIds(NavigableMap<String, Long> revived, NavigableSet<String> needed) {
+public record SecretIds(List<SecretId> revived, NavigableSet<String> needed) {
   /**
    * @param roles the paths of the roles, by the folders of their secret IDs
    * @param valid the keys of the secret IDs that haven't expired
@@ -44,13 +42,12 @@ public record SecretIds(NavigableMap<String, Long> revived, NavigableSet<String>
   static SecretIds of(OpenSnapshot snapshot, Optional<OpenSnapshot> present, Instant now)
       throws IOException {
     Stored old = read(snapshot, now);
-    SecretIds result = new SecretIds(new TreeMap<>(), new TreeSet<>(old.limitedRoles()));
+    SecretIds result = new SecretIds(new ArrayList<>(), new TreeSet<>(old.limitedRoles()));
     if (present.isPresent()) {
       Set<String> valid = read(present.get(), now).valid();
-      old.valid().stream()
-          .filter(key -> !valid.contains(key))
-          .flatMap(key -> old.roleOf(key).stream())
-          .forEach(role -> result.revived().merge(role, 1L, Long::sum));
+      result
+          .revived()
+          .addAll(SecretId.in(snapshot, foldersIn(snapshot), key -> !valid.contains(key), now));
       valid.stream()
           .filter(key -> !old.valid().contains(key))
           .flatMap(key -> old.roleOf(key).stream())
@@ -59,20 +56,19 @@ public record SecretIds(NavigableMap<String, Long> revived, NavigableSet<String>
     return result;
   }
 
+  private static List<String> foldersIn(OpenSnapshot snapshot) throws IOException {
+    Engines engines = new Engines(snapshot);
+    return engines.all().stream()
+        .filter(engine -> engine.mount().type().equals("approle"))
+        .map(engines::folderOf)
+        .toList();
+  }
+
   private static Stored read(OpenSnapshot snapshot, Instant now) throws IOException {
-    List<String> prefixes = new ArrayList<>();
-    for (String path : snapshot.readableNamespaces()) {
-      Namespace namespace = snapshot.namespace(path);
-      for (Mount mount : namespace.mounts()) {
-        if (mount.isLogin() && mount.type().equals("approle")) {
-          prefixes.add(namespace.folderOf(mount));
-        }
-      }
-    }
     Stored stored = new Stored(new HashMap<>(), new HashSet<>(), new HashSet<>());
     RecordNames names = new RecordNames(snapshot);
     snapshot.scan(
-        prefixes,
+        foldersIn(snapshot),
         (key, content) -> {
           RecordName name = names.of(key);
           Form form = name.type().form();
@@ -83,18 +79,11 @@ public record SecretIds(NavigableMap<String, Long> revived, NavigableSet<String>
               stored.limitedRoles().add(role.path());
             }
           } else if (form == Form.SECRET_ID
-              && !hasExpired(RecordReader.read(name, content.read(), now).getFirst(), now)) {
+              && !SecretId.hasExpired(
+                  RecordReader.read(name, content.read(), now).getFirst(), now)) {
             stored.valid().add(key);
           }
         });
     return stored;
-  }
-
-  /** Go's zero time, in the year 1, stands for "never". */
-  private static boolean hasExpired(ItemPart secretId, Instant now) {
-    return Json.text(secretId.fields(), "expiration_time")
-        .map(Instant::parse)
-        .filter(end -> end.isAfter(Instant.EPOCH) && end.isBefore(now))
-        .isPresent();
   }
 }

@@ -32,7 +32,10 @@ public final class IdentityRemarks {
   public List<String> of(Wanted.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       Identity removed = write.expected().orElseThrow();
-      String tokens = removed.isEntity() ? ", and its tokens stop working" : "";
+      String tokens =
+          removed.isEntity()
+              ? ", and its tokens stop working"
+              : ", and its present members lose its policies";
       return Identity.isGenerated(removed.name())
           ? List.of(
               "%s, which a login has created with its alias, is deleted%s"
@@ -82,14 +85,16 @@ public final class IdentityRemarks {
 
   /** Explains a {@link Reason#LINKED_TO_COPY}. */
   public static String ofCopy(String shownPath) {
-    return "%s was created again as a true copy, and gets the link of its original"
+    return "%s was created again with the same settings and aliases, and gets the link of its original; if it is somebody else, exclude it"
         .formatted(shownPath);
   }
 
   /** Explains a {@link Reason#LINK_TO_NAMESAKE}. */
   public static String ofNamesake(Leftover conflict, String namespace) {
-    return "it isn't linked to %s again, because the original is gone, and another one has that name now"
-        .formatted(new FullPath(conflict.details().getFirst()).typedIn(namespace));
+    return "it isn't linked to %s again, because the original is gone, and another %s has that name now"
+        .formatted(
+            new FullPath(conflict.details().getFirst()).typedIn(namespace),
+            conflict.details().getFirst().contains("identity/entity/") ? "entity" : "group");
   }
 
   /** Returns the two ways out of a {@link Reason#LINK_TO_NAMESAKE}. */

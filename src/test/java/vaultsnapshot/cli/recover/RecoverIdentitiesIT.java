@@ -68,7 +68,7 @@ final class RecoverIdentitiesIT {
     String exclude = "identity/entity/name/" + name;
     assertThat(output(vault.recover(snapshot, admins, option), 3))
         .contains(
-            "another one has that name now", "| vault write " + admins, "--exclude " + exclude);
+            "another entity has that name now", "| vault write " + admins, "--exclude " + exclude);
     assertThat(vault.has(admins)).isTrue();
     assertThat(policiesOf("new-" + name)).isEmpty();
     output(vault.recover(snapshot, admins, option), 3);
@@ -151,7 +151,7 @@ final class RecoverIdentitiesIT {
         .chars()
         .forEach(digit -> plans.append(output(vault.recover(snapshot, paths.get(digit - '0')), 0)));
 
-    assertThat(plans).contains("was created again as a true copy");
+    assertThat(plans).contains("gets the link of its original");
     assertThat(policiesOf("member" + order)).containsExactlyInAnyOrder("child" + order, "parent");
   }
 
@@ -208,5 +208,16 @@ final class RecoverIdentitiesIT {
     }
     assertThat(Json.texts(vault.read("identity/group/name/many"), "member_entity_ids"))
         .containsExactlyInAnyOrder(members);
+  }
+
+  @Test
+  void childGroupThatWasAddedIsNamed() {
+    group("outer");
+    String snapshot = vault.snapshot();
+    vault.write("identity/group/name/outer", "{'member_group_ids':'%s'}", group("inner"));
+
+    assertThat(output(vault.recover(snapshot, "identity/group/name/outer"), 0))
+        .containsSubsequence(
+            "kept unless you add --overwrite", "identity/group/name/inner", "parent_groups -outer");
   }
 }

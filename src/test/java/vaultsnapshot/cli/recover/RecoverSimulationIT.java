@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.support.simulation.ClusterView;
+import vaultsnapshot.support.simulation.Gains;
 import vaultsnapshot.support.simulation.KnownDifferences;
 import vaultsnapshot.support.simulation.Logins;
 import vaultsnapshot.support.simulation.RandomWork;
@@ -54,6 +55,7 @@ final class RecoverSimulationIT {
     String[] arguments = command.arguments().toArray(String[]::new);
     work.note("recover " + String.join(" ", arguments));
 
+    Gains gains = new Gains(vault.admin(), now, work.secretIds());
     Result plan =
         vault.recover(
             snapshot,
@@ -69,6 +71,7 @@ final class RecoverSimulationIT {
     assertThat(notRecovered(first))
         .as(story + "\n# the plan has foreseen less")
         .isEqualTo(notRecovered(plan));
+    assertThat(gains.findFaults(first.out(), List.of(from, now), after)).as(story).isEmpty();
     assertThat(Logins.findFaults(vault.admin(), after)).as(story).isEmpty();
 
     Result second = vault.recover(snapshot, arguments);

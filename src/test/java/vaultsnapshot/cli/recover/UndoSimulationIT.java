@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.support.simulation.ClusterView;
+import vaultsnapshot.support.simulation.Gains;
 import vaultsnapshot.support.simulation.Judge;
 import vaultsnapshot.support.simulation.RandomWork;
 import vaultsnapshot.support.simulation.Thing;
@@ -60,6 +61,7 @@ final class UndoSimulationIT {
     }
     work.note("undo " + option + " " + typed);
     Map<String, Thing> now = ClusterView.read(vault.admin());
+    Gains gains = new Gains(vault.admin(), now, work.secretIds());
     Result first = vault.undo(arguments.toArray(String[]::new));
     List<MatchResult> advice = ADVICE.matcher(first.err()).results().toList();
     if (!advice.isEmpty()) {
@@ -68,6 +70,7 @@ final class UndoSimulationIT {
       advice.forEach(
           step -> work.disable((step.group(1).equals("auth") ? "auth/" : "") + step.group(2)));
       now = ClusterView.read(vault.admin());
+      gains = new Gains(vault.admin(), now, work.secretIds());
       first = vault.undo(arguments.toArray(String[]::new));
     }
     Map<String, Thing> after = ClusterView.read(vault.admin());
@@ -80,6 +83,10 @@ final class UndoSimulationIT {
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
     assertThat(judge.withCopies().findFaults(first.exitCode(), first.out() + first.err()))
+        .as(story(seed, work, first))
+        .isEmpty();
+
+    assertThat(gains.findFaults(first.out(), List.of(from, to, now), after))
         .as(story(seed, work, first))
         .isEmpty();
 

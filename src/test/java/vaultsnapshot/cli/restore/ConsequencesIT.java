@@ -162,12 +162,13 @@ final class ConsequencesIT {
 
     assertThat(outcome.restore())
         .containsSubsequence(
+            "Changes who has access",
+            "auth/userpass/users/leaver: comes back",
+            "auth/approle/role/web: a secret ID works again",
             "are due",
             "database/static-roles/often",
             "Revoked",
             "auth/token/create: 1 token",
-            "auth/approle/role/web: 1 secret ID",
-            "auth/userpass/users/leaver",
             "Expired",
             "auth/token/create: 1 token",
             "database/creds/user: 1 lease",
@@ -177,6 +178,7 @@ final class ConsequencesIT {
             outcome.laterLease(),
             "auth/approle/login (role web): 1 token",
             "Restored.",
+            "auth/approle/role/web/secret-id-accessor/destroy",
             "restart Vault's clients",
             "new secret IDs",
             "auth/approle/role/web",

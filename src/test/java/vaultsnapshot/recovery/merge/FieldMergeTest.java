@@ -184,4 +184,26 @@ final class FieldMergeTest {
         ? state
         : edited;
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from                        | to                     | now                          | afterwards                   | other settings
+          token_policies=a cidr=x       | token_policies=b       | token_policies=b             | token_policies=a cidr=x      | ''
+          token_policies=a cidr=x       | token_policies=b       | token_policies=b uses=1      | token_policies=b uses=1      | cidr uses
+          token_policies=a              | token_policies=a+deny  | token_policies=a+deny uses=1 | token_policies=a+deny uses=1 | uses
+          token_policies=a              | token_policies=b       | token_policies=b token_ttl=1 | token_policies=a token_ttl=1 | ''
+          token_policies=a role_id=x    | token_policies=b       | token_policies=b role_id=y   | token_policies=a role_id=y   | ''
+          token_policies=a token_ttl=1  | token_policies=a       | token_policies=b uses=1      | token_policies=b uses=1 token_ttl=1 | ''
+          """)
+  void policiesOfALoginGoBackOnlyWithItsSettings(
+      String from, String to, String now, String afterwards, String settings) {
+    FieldMerge.Result result =
+        FieldMerge.ofLogin(APP_ROLE, fields(from), fields(to), fields(now), false);
+
+    assertThat(APP_ROLE.differing(result.fields(), fields(afterwards))).isEmpty();
+    assertThat(String.join(" ", result.boundToSettings())).isEqualTo(settings);
+  }
 }

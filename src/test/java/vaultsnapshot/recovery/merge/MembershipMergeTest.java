@@ -61,7 +61,7 @@ final class MembershipMergeTest {
           entity A ann; group G g @A | group G g                         | entity B ann; group G g       | CREATED_AGAIN entity/ann; LINK_LEFT_OUT group/g (entity/ann)
           entity A ann; group G g @A | entity A ann                      | ''                            | G g; LINK_LEFT_OUT group/g (entity/ann)
           entity A ann; group G g @A | group G g                         | ''                            | A ann; LINK_LEFT_OUT entity/ann (group/g)
-          entity A ann; group G g @A | entity A ann; group G g           | entity A ann                  | ''
+          entity A ann; group G g @A | entity A ann; group G g           | entity A ann                  | DELETED_LATER group/g
           entity A ann; group G g @A | entity A ann; group G g +admin @A | group G g +admin              | G g
           # The other end was deleted later, and another one has its name.
           entity A ann; group G g @A | entity A ann                      | entity B ann +b               | G g; LINK_TO_NAMESAKE group/g (entity/ann group/g entity/ann)

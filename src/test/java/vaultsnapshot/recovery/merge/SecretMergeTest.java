@@ -19,6 +19,9 @@ final class SecretMergeTest {
           # from                      | to                          | now                         | result
           secret A s 1                | secret A s 2                | =                           | write a/s 1
           secret A s 1                | secret A s 1                | secret A s 2                | ''
+          secret A s 1 version:1      | secret A s 2 version:2      | secret A s 2 version:2 destroyed:1 | DESTROYED_LATER a/s (1)
+          secret A s 1 version:1      | secret A s 2 version:2      | secret A s 1 version:3 destroyed:1 | ''
+          secret A s 1 version:1      | secret A s 2 version:2 destroyed:1 | =                    | write a/s 1
           secret A s 1                | secret A s 1                | ''                          | ''
           secret A s 1                | secret A s 2                | secret A s 1                | ''
           secret A s 1                | secret A s 2                | secret A s 3                | EDITED_AGAIN a/s (value)

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -165,6 +166,7 @@ final class RecoveryTest {
         findings.same(),
         Set.of(),
         false,
+        AccessChanges.NONE,
         new OnlinePlan(
             List.of(),
             List.of(),

@@ -141,7 +141,13 @@ public final class ClusterView {
     Map<String, String> fields = policies(role, "token_policies");
     fields.put("ttl", text(role, "token_ttl"));
     fields.put(
-        "rest", (text(role, "token_num_uses") + " " + text(role, "token_bound_cidrs")).strip());
+        "rest",
+        (text(role, "token_num_uses")
+                + " "
+                + text(role, "token_bound_cidrs")
+                + " "
+                + text(role, "bind_secret_id"))
+            .strip());
     return fields;
   }
 

@@ -30,8 +30,10 @@ public record Judge(
     String path,
     String excluded) {
 
-  private static final Pattern FAILURES =
-      Pattern.compile("(?m)^(Conflicts|Can't be undone|These still differ).*\n((?: .*\n)+)");
+  private static final Pattern SECTIONS =
+      Pattern.compile(
+          "(?m)^(%s|Conflicts|Can't be undone|These still differ).*\n((?: .*\n)+)"
+              .formatted(Gains.HEADING));
 
   /**
    * Returns the judge for whom each true copy has the place of its original, unless that is to come
@@ -69,6 +71,9 @@ public record Judge(
       if (!isAllowed(id)) {
         faults.add("lost or changed: " + describe(id));
       }
+      if (isLogin(id) && hasPoliciesWithOtherSettings(id)) {
+        faults.add("policies without their settings: " + describe(id));
+      }
       if (isLeft(id)) {
         left.add(id);
       }
@@ -94,14 +99,36 @@ public record Judge(
     return faults;
   }
 
+  /**
+   * A conflict can also stand among the changes of access. Only a conflict has a way to accept it.
+   */
   private static Set<String> namedIn(String output) {
-    return FAILURES
+    return SECTIONS
         .matcher(output)
         .results()
-        .flatMap(section -> section.group(2).lines())
-        .filter(line -> line.matches("  \\S.*"))
-        .map(line -> line.strip().replaceFirst(" .*", ""))
+        .flatMap(section ->
+            Stream.of(section.group(2).split("(?m)^(?=  \\S)"))
+                .filter(entry ->
+                    !section.group(1).equals(Gains.HEADING) || entry.contains("To accept it")))
+        .map(entry -> entry.strip().replaceFirst("(?s)\\s.*", ""))
         .collect(Collectors.toSet());
+  }
+
+  private boolean isLogin(String id) {
+    return first(id).path().matches("auth/[^/]+/(role|users)/.+");
+  }
+
+  private boolean hasOtherSettings(String id) {
+    return Stream.of(from, now, after).allMatch(view -> view.containsKey(id))
+        && !Objects.equals(valueOf(from.get(id), "rest"), valueOf(after.get(id), "rest"));
+  }
+
+  private boolean hasPoliciesWithOtherSettings(String id) {
+    return hasOtherSettings(id)
+        && fieldsOf(now.get(id), after.get(id))
+            .filter(field -> field.startsWith("policy "))
+            .anyMatch(field ->
+                !Objects.equals(valueOf(now.get(id), field), valueOf(after.get(id), field)));
   }
 
   /** Returns whether the run has left a thing alone, or changed only what the accident did. */
@@ -119,7 +146,12 @@ public record Judge(
       return isSame(old, result) && (!to.containsKey(id) || wentWithSuccessor(id));
     }
     if (result == null) {
-      return (old == null || hasLostItsOwnerLater(old)) && mayGo(present);
+      boolean hasNoOwner =
+          old != null
+              && old.kind() == Kind.ALIAS
+              && Stream.of(old, present)
+                  .noneMatch(alias -> after.containsKey(alias.needs().getFirst()));
+      return (old == null || hasNoOwner || hasLostItsOwnerLater(old)) && mayGo(present);
     }
     if (old == null) {
       return to.containsKey(id) && hasOnlyMovedAside(present, result);
@@ -222,6 +254,12 @@ public record Judge(
     Thing any = first(id);
     if (isSameSettings(old, damaged) || (old == null && !any.isLink())) {
       return false;
+    }
+    if (any.kind() == Kind.MEMBERSHIP
+        && to.keySet().containsAll(any.needs())
+        && from.containsKey(any.needs().getFirst())
+        && !now.containsKey(any.needs().getFirst())) {
+      return true; // The accident has edited a group, and that was deleted later.
     }
     if (old != null && old.lacksValue() && damaged != null && !damaged.lacksValue()) {
       return false; // A secret that gets its first value counts as added.

@@ -4,10 +4,13 @@ import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
@@ -33,8 +36,13 @@ public final class Logins {
               .noneMatch(user -> user.path().equals(method + "users/" + name))) {
         continue;
       }
-      JsonObject login =
-          api.withToken("").post(method + "login/" + name, Json.of("password", "secret")).auth();
+      BaoAnswer answer =
+          api.withToken("")
+              .call("POST", method + "login/" + name, Optional.of(Json.of("password", "secret")));
+      if (!answer.isSuccess() && answer.status() == 403) {
+        continue; // It is bound to another network.
+      }
+      JsonObject login = answer.auth();
       Set<String> policies =
           ClusterView.texts(login, "identity_policies").collect(Collectors.toSet());
       if (!ClusterView.text(login, "entity_id").equals(entity.id())
@@ -50,15 +58,19 @@ public final class Logins {
     identity.fields().keySet().stream()
         .filter(field -> field.startsWith("policy "))
         .forEach(field -> policies.add(field.substring("policy ".length())));
+    groupsOf(identity, view).forEach(group -> policies.addAll(policiesOf(group, view)));
+    return policies;
+  }
+
+  /** Returns the groups of which an entity or group is a direct member. */
+  static Stream<Thing> groupsOf(Thing identity, Map<String, Thing> view) {
     // A group stores its entities, and its own parents.
     int own = identity.path().startsWith("identity/entity/") ? 1 : 0;
-    identity
+    return identity
         .linksIn(view)
         .filter(
             link -> link.kind() == Kind.MEMBERSHIP && link.needs().get(own).equals(identity.id()))
         .map(link -> view.get(link.needs().get(1 - own)))
-        .filter(other -> other.path().startsWith("identity/group/"))
-        .forEach(group -> policies.addAll(policiesOf(group, view)));
-    return policies;
+        .filter(other -> other.path().startsWith("identity/group/"));
   }
 }

@@ -43,6 +43,7 @@ public final class RandomWork {
   private final Random random;
   private final List<String> log = new ArrayList<>();
   private final List<Runnable> topics;
+  private final List<String> secretIds = new ArrayList<>();
 
   public RandomWork(BaoApi api, long seed) {
     this.api = api;
@@ -83,8 +84,12 @@ public final class RandomWork {
     }
     write("secret/metadata/planned", "{'custom_metadata':{'a':'x'}}");
     List.of("p1", "p2").forEach(this::writePolicy);
+    write(
+        "sys/policies/acl/admin",
+        "{'policy':'path \"x\" { capabilities = [\"read\"] } path \"y\" { capabilities = [\"read\"] }'}");
     for (String name : TWO) {
       write("auth/approle/role/" + name, "{'token_policies':'%s'}", policies());
+      createSecretId("auth/approle/role/" + name);
       write("transit/keys/" + name, "{}");
       write("pki/roles/" + name, "{'allowed_domains':'%s'}", word());
       generateCa("pki/", name);
@@ -146,8 +151,9 @@ public final class RandomWork {
   private void writePolicy(String name) {
     write(
         "sys/policies/acl/" + name,
-        "{'policy':'path \"%s\" { capabilities = [\"read\"] }'}",
-        word());
+        "{'policy':'path \"%s\" { capabilities = [\"%s\"] }'}",
+        word(),
+        pick(List.of("read", "read", "deny")));
   }
 
   private void changeAppRole() {
@@ -155,7 +161,26 @@ public final class RandomWork {
     oneOf(
         () -> changeLogin(path, "{}"),
         () -> changeLogin(path, "{}"),
-        () -> write(path + "/secret-id", "{}"));
+        () ->
+            oneOf(
+                () -> createSecretId(path),
+                () -> write(path + "/secret-id/destroy", "{'secret_id':'%s'}", pick(secretIds))),
+        () ->
+            write(
+                path,
+                "{'bind_secret_id':%b,'token_bound_cidrs':'127.0.0.0/8'}",
+                random.nextBoolean()));
+  }
+
+  private void createSecretId(String role) {
+    String secretId = "secret-id-" + secretIds.size();
+    secretIds.add(secretId);
+    write(role + "/custom-secret-id", "{'secret_id':'%s'}", secretId);
+  }
+
+  /** Returns all that any role has ever had. */
+  public List<String> secretIds() {
+    return List.copyOf(secretIds);
   }
 
   private void changeUser() {
@@ -170,7 +195,11 @@ public final class RandomWork {
         () -> write(path, "{'policies':'%s'}", policies()),
         () -> write(path, "{'token_ttl':%d}", 600 + random.nextInt(3)),
         () -> write(path, "{'token_num_uses':%d}", 5 + random.nextInt(3)),
-        () -> write(path, "{'token_bound_cidrs':'127.0.0.0/%d'}", 8 + random.nextInt(3)),
+        () ->
+            write(
+                path,
+                "{'token_bound_cidrs':'%s'}",
+                pick(List.of("127.0.0.0/8", "127.0.0.0/9", "192.0.2.0/24"))),
         () -> delete(path),
         () -> createAgain(path, creation));
   }

@@ -99,11 +99,12 @@ final class IdentityDecisions {
       difference = withNotes(withLostIds(difference, original), notes.getOrDefault(id, List.of()));
       findings.add(path, difference, isNamed, referencesOf(own));
     });
-    // A group that only gains a member is named on that member's line.
-    for (List<Wanted.EntityOrGroup> others : writes.values()) {
+    // A child group stores its link to the parent. A group that only gains a member is named on
+    // that member's line.
+    wanted.values().forEach(original -> keptWrites.remove(kept.merged().idOf(original)));
+    for (List<Wanted.EntityOrGroup> others : (request.overwrite() ? writes : keptWrites).values()) {
       Wanted.EntityOrGroup write = others.getFirst();
-      if (request.overwrite()
-          && remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
+      if (remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path =
             write.item().path().text()
                 + (wanted.containsKey(write.item().path().text()) ? " (the present one)" : "");
@@ -224,7 +225,7 @@ final class IdentityDecisions {
           case NAME_TAKEN ->
               "Another one has its name now. Rename that one first. If the snapshot has that one too, you can instead add its old path.";
           case ALIAS_TAKEN ->
-              "%s has its alias now. That one is excluded, or a login has created it, and it was edited or disabled since. Its user would lose that. Note it down, delete that one, and run this command again."
+              "%s has its alias now, and keeps it, because it is excluded, disabled or edited. Read that entity, delete it, run this command again, and repeat its edits on the recovered one."
                   .formatted(other);
           default ->
               "It can't join %s again, because that group is its member now. Take that group out of it first."

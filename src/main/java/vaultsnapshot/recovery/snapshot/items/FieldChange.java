@@ -37,6 +37,11 @@ public record FieldChange(
     return withMembers(removed.stream().map(names).toList(), added.stream().map(names).toList());
   }
 
+  /** Returns the change that takes it back. */
+  public FieldChange reversed() {
+    return new FieldChange(name, credential, to, from, added, removed);
+  }
+
   /** Returns it as a line of a plan, such as {@code change token_ttl from 1m to 1h}. */
   public String asStep() {
     StringBuilder text = new StringBuilder("change " + name);

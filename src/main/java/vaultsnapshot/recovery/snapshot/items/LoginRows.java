@@ -34,6 +34,7 @@ final class LoginRows {
             "auth/cert",
             List.of(
                 login("cert/(.+)", "certs/$1").shows("AllowedCommonNames"),
+                json("crls/.+", "$0"),
                 settings("config", "$0"))),
         entry("auth/ldap", List.of(usersAndGroups(), ldapConfig("config"))),
         entry(

@@ -58,10 +58,13 @@ public record RecordName(
     return type.isKey() && name.startsWith("policy/");
   }
 
-  /** Returns whether it is a user, role, entity, group or setting on which logins depend. */
-  public boolean letsIn() {
-    return type.form() == RecordType.Form.IDENTITIES
-        || folder.matches("(namespaces/[^/]+/)?auth/.+")
-        || (folder.endsWith("sys/") && name.startsWith("token/roles/"));
+  /** Returns whether it belongs to a login method. */
+  public boolean isOfLoginMethod() {
+    return folder.matches("(namespaces/[^/]+/)?auth/.+");
+  }
+
+  /** Returns whether it lists the certificates that a login method refuses. */
+  public boolean isRevocationList() {
+    return isOfLoginMethod() && name.startsWith("crls/");
   }
 }

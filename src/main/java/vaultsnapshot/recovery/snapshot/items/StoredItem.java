@@ -94,6 +94,22 @@ public final class StoredItem {
     return copy;
   }
 
+  /** Returns a copy without the secret IDs that have some of these keys. */
+  public StoredItem withoutSecretIds(Set<String> keys) {
+    StoredItem copy = new StoredItem(first);
+    copy.main = main;
+    copy.records.putAll(records);
+    copy.ownedKeys.addAll(ownedKeys);
+    secretIds.forEach((secretId, own) -> {
+      if (keys.contains(secretId.source().key())) {
+        own.forEach(copy.records::remove);
+      } else {
+        copy.secretIds.put(secretId, own);
+      }
+    });
+    return copy;
+  }
+
   /** Decides without decrypting, where the key shows the path. */
   private static boolean mayBeWanted(RecordName name, BiPredicate<String, RecordName> wanted) {
     return switch (name.type().form()) {

@@ -79,13 +79,7 @@ final class EngineRoute {
             List.of());
 
     return new PlannedWrite(
-        wanted,
-        true,
-        original.mount().isLogin(),
-        remarks,
-        content,
-        ids.ofEngine(original, replaced),
-        List.of());
+        wanted, true, remarks, content, ids.ofEngine(original, replaced), List.of());
   }
 
   /** A part of an engine comes back as the whole engine would, only without the other items. */

@@ -70,7 +70,6 @@ final class ItemRoute {
     return new PlannedWrite(
         wanted,
         comesBack,
-        item.source().letsIn() && (wanted.oldCredentials() || gainsElements(wanted)),
         remarks,
         isExactThroughApi(wanted) ? PauseContent.NOTHING : inPause(wanted, shown, records),
         records.references(wanted.engine()),
@@ -123,13 +122,5 @@ final class ItemRoute {
     Set<String> taken = replacedKeys.getOrDefault(folder, Set.of());
     String free = ReplacedName.of(present.path(), path -> !taken.contains(path));
     return free.substring(free.lastIndexOf('/') + 1);
-  }
-
-  /** Returns whether it gets policies back, or other entries of a list that it had lost. */
-  private static boolean gainsElements(Wanted.Item wanted) {
-    JsonObject now = wanted.expected().map(StoredItem::fields).orElseGet(JsonObject::new);
-    JsonObject old = wanted.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
-    return wanted.inEitherState().source().type().fields().between(now, old).stream()
-        .anyMatch(field -> !field.added().isEmpty());
   }
 }

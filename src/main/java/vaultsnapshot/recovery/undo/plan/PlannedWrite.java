@@ -10,7 +10,6 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * A wanted write with its way, and with what people should know before it is made.
  *
  * @param comesBack whether the accident has deleted the item. Otherwise it gets old settings
- * @param givesAccess whether it lets somebody in again, or gives them more permissions
  * @param remarks what changes. They contain no secrets
  * @param inPause what the pause writes. If that is empty, the API writes the item
  * @param refusals why the cluster can't take it
@@ -18,7 +17,6 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
 public record PlannedWrite(
     Wanted wanted,
     boolean comesBack,
-    boolean givesAccess,
     List<String> remarks,
     PauseContent inPause,
     ReferenceChange references,
@@ -27,7 +25,7 @@ public record PlannedWrite(
   /** Returns a write through the API that names no IDs, and that nothing refuses. */
   static PlannedWrite simple(Wanted wanted, boolean comesBack, List<String> remarks) {
     return new PlannedWrite(
-        wanted, comesBack, false, remarks, PauseContent.NOTHING, ReferenceChange.NONE, List.of());
+        wanted, comesBack, remarks, PauseContent.NOTHING, ReferenceChange.NONE, List.of());
   }
 
   public FullPath path() {

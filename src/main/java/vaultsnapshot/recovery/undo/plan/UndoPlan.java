@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.undo.plan;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -20,12 +21,13 @@ public record UndoPlan(
     List<PlannedWrite> writes,
     List<Leftover> leftovers,
     Map<FullPath, List<String>> warnings,
+    AccessChanges access,
     PauseContent pause,
     Map<String, String> obstacles) {
 
   public UndoPlan plus(List<Leftover> others) {
     List<Leftover> all = Stream.concat(leftovers.stream(), others.stream()).toList();
-    return new UndoPlan(writes, all, warnings, pause, obstacles);
+    return new UndoPlan(writes, all, warnings, access, pause, obstacles);
   }
 
   /** Returns whether all that was chosen would be undone. */

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
@@ -72,8 +74,19 @@ public final class UndoPlanner {
         writes,
         merge.plus(refused).leftovers(),
         findWarnings(writes, references),
+        findAccessChanges(writes, pause),
         pause,
         writes.isEmpty() ? Map.of() : findObstacles(writes, pause));
+  }
+
+  private AccessChanges findAccessChanges(List<PlannedWrite> writes, PauseContent pause)
+      throws IOException, InterruptedException {
+    return AccessChanges.of(
+        writes.stream().map(write -> write.path().text()).toList(),
+        List.of(first, cluster.engines()),
+        namespace -> PolicyHolders.in(cluster.engines(), namespace),
+        pause.secretIdsFrom(first),
+        path -> new FullPath(path).typedIn(choice.namespace()));
   }
 
   private Map<String, String> findObstacles(List<PlannedWrite> writes, PauseContent pause)
@@ -123,19 +136,12 @@ public final class UndoPlanner {
 
   private static PlannedWrite plan(
       Wanted.EntityOrGroup write, IdentityRecords records, IdentityRemarks texts) {
-    boolean givesAccess =
-        write.wanted().isPresent()
-            && (write.expected().isEmpty()
-                || write.oldMfaSecrets()
-                || (write.expected().get().isDisabled() && !write.wanted().get().isDisabled())
-                || texts.changesOf(write).stream().anyMatch(field -> !field.added().isEmpty()));
     List<String> remarks =
         new ArrayList<>(write.expected().isEmpty() ? List.of("with its old ID") : List.of());
     remarks.addAll(texts.of(write));
     return new PlannedWrite(
         write,
         write.expected().isEmpty(),
-        givesAccess,
         remarks,
         records.inPause(write),
         IdentityRecords.referencesOf(List.of(write)),

@@ -1,12 +1,16 @@
 package vaultsnapshot.recovery.write.pause;
 
+import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
@@ -69,5 +73,32 @@ public record PauseContent(
   @Override
   public String toString() {
     return "content of a pause";
+  }
+
+  /** Returns the secret IDs that it brings back from an older snapshot. */
+  public List<SecretId> secretIdsFrom(Engines older) throws IOException {
+    Set<String> written =
+        records().stream()
+            .filter(record -> record.after().isPresent())
+            .map(RecordChange::key)
+            .collect(Collectors.toSet());
+    Set<String> whole = appRoleFolders(older, engines.stream());
+    return SecretId.in(
+        older.snapshot(),
+        List.copyOf(
+            appRoleFolders(
+                older, Stream.concat(engines.stream(), items.stream().map(MergedItem::engine)))),
+        key ->
+            written.contains(key)
+                || (whole.stream().anyMatch(key::startsWith) && !leftOut.contains(key)),
+        Instant.now());
+  }
+
+  private static Set<String> appRoleFolders(Engines older, Stream<Engine> engines) {
+    return engines
+        .filter(engine -> engine.mount().type().equals("approle"))
+        .flatMap(engine -> older.byUuid(engine.uuid()).stream())
+        .map(older::folderOf)
+        .collect(Collectors.toSet());
   }
 }

@@ -1,0 +1,95 @@
+package vaultsnapshot.recovery.access;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.tasks.ParallelCalls;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+
+/**
+ * Asks the API who has which policy, so that recovering a policy needs no snapshot of the cluster.
+ */
+public final class LiveHolders {
+  /** Each holder takes a request, and somebody waits for the plan. */
+  private static final int MAX_HOLDERS = 1_000;
+
+  private static final String REFUSED =
+      "your token may not read all users, roles, entities and groups";
+  private static final String WITH_SNAPSHOT = "; --exact counts them in a snapshot";
+
+  /** Where each type of login method has its holders. */
+  private static final Map<String, List<String>> FOLDERS =
+      Map.of(
+          "approle|jwt|oidc|kubernetes|aws|azure|gcp|alicloud|oci", List.of("role/"),
+          "(ns_)?token|cf", List.of("roles/"),
+          "userpass|radius", List.of("users/"),
+          "ldap|okta", List.of("users/", "groups/"),
+          "cert", List.of("certs/"));
+
+  private final DataApi api;
+  private final PolicyHolders holders = new PolicyHolders();
+
+  /** The names of the holders below their engines, by their paths. */
+  private final Map<String, String> names = new TreeMap<>();
+
+  private LiveHolders(DataApi api) {
+    this.api = api;
+  }
+
+  /** Reads those in the namespace of the API. What the token may not read is no error. */
+  public static PolicyHolders read(DataApi api) throws IOException, InterruptedException {
+    LiveHolders live = new LiveHolders(api);
+    live.listAll();
+    if (live.names.size() > MAX_HOLDERS) {
+      live.holders.miss("there are more than %d to ask%s".formatted(MAX_HOLDERS, WITH_SNAPSHOT));
+      return live.holders;
+    }
+    ParallelCalls.run(calls -> {
+      for (Map.Entry<String, String> holder : live.names.entrySet()) {
+        calls.add(() -> live.holders.add(holder.getValue(), live.read(holder.getKey())));
+      }
+    });
+    return live.holders;
+  }
+
+  private void listAll() throws IOException, InterruptedException {
+    JsonObject methods = read("sys/auth");
+    for (String path : methods.keySet()) {
+      String type = Json.text(Json.objectOrEmpty(methods, path), "type").orElse("");
+      List<String> folders =
+          FOLDERS.entrySet().stream()
+              .filter(types -> type.matches(types.getKey()))
+              .flatMap(types -> types.getValue().stream())
+              .toList();
+      if (folders.isEmpty()) {
+        holders.miss("auth/%s can't be searched%s".formatted(path, WITH_SNAPSHOT));
+      }
+      list("auth/" + path, folders);
+    }
+    list("identity/", List.of("entity/id/", "group/id/"));
+  }
+
+  private void list(String engine, List<String> folders) throws IOException, InterruptedException {
+    for (String folder : folders) {
+      orMissed(() -> api.list(engine + folder), List.of())
+          .forEach(name -> names.put(engine + folder + name, folder + name));
+    }
+  }
+
+  private JsonObject read(String path) throws IOException, InterruptedException {
+    return orMissed(() -> api.read(path).orElse(Json.of()), Json.of());
+  }
+
+  private <T> T orMissed(Task<T> request, T nothing) throws IOException, InterruptedException {
+    Optional<T> answer = Task.unlessRefused(request);
+    if (answer.isEmpty()) {
+      holders.miss(REFUSED);
+    }
+    return answer.orElse(nothing);
+  }
+}

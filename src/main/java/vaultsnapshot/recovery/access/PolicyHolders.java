@@ -1,0 +1,126 @@
+package vaultsnapshot.recovery.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/** Counts the users, roles, entities and groups that have each policy of a namespace. */
+public final class PolicyHolders {
+  static final String FOLDER = "sys/policies/acl/";
+
+  /** Where a holder names its policies. GitHub's teams and users have them as their value. */
+  private static final List<String> FIELDS =
+      List.of("token_policies", "policies", "Policies", "allowed_policies", "value");
+
+  /** For each policy, how many holders of each kind it has. */
+  private final Map<String, Map<String, Integer>> counts = new HashMap<>();
+
+  /** Why some holders weren't counted. */
+  private Optional<String> gap = Optional.empty();
+
+  PolicyHolders() {}
+
+  /** Reads them from a fresh snapshot. */
+  public static PolicyHolders in(Engines present, String namespace) throws IOException {
+    PolicyHolders holders = new PolicyHolders();
+    if (present.namespace(namespace).isEmpty()) {
+      return holders;
+    }
+    List<String> folders =
+        new ArrayList<>(List.of(present.folderOf(present.system(namespace)) + "token/roles/"));
+    for (Engine engine : present.all()) {
+      if (engine.namespace().equals(namespace) && engine.mount().isLogin()) {
+        folders.add(present.folderOf(engine));
+      } else if (engine.namespace().equals(namespace)
+          && engine.mount().rootType().equals("identity")) {
+        IdentityStore.read(present.snapshot(), present.folderOf(engine))
+            .all()
+            .forEach(identity -> holders.add(identity.path(), identity.settings()));
+      }
+    }
+    RecordNames names = new RecordNames(present.snapshot());
+    present
+        .snapshot()
+        .scan(
+            folders,
+            (key, content) -> {
+              RecordName name = names.of(key);
+              if (name.type().form().isJson() || name.type().form() == RecordType.Form.UNKNOWN) {
+                Json.object(new String(content.read(), UTF_8))
+                    .ifPresent(fields -> holders.add(name.itemName(), fields));
+              }
+            });
+    return holders;
+  }
+
+  /**
+   * Counts one holder.
+   *
+   * @param name its path below its login method, or below {@code identity/}
+   */
+  synchronized void add(String name, JsonObject fields) {
+    FIELDS.stream()
+        .flatMap(field ->
+            fields.get(field) instanceof JsonPrimitive list
+                ? Stream.of(list.getAsString().split(",", -1))
+                : Json.texts(fields, field).stream())
+        .map(policy -> policy.strip().toLowerCase(Locale.ROOT))
+        .distinct()
+        .forEach(policy ->
+            counts
+                .computeIfAbsent(policy, _ -> new TreeMap<>())
+                .merge(kindOf(name), 1, Integer::sum));
+  }
+
+  private static String kindOf(String name) {
+    return switch (name.replaceFirst("^map/", "").replaceFirst("(?s)s?/.*", "")) {
+      case "user" -> "user";
+      case "entity" -> "entity";
+      case "group", "team" -> "group";
+      case "config" -> "login method";
+      default -> "role";
+    };
+  }
+
+  synchronized void miss(String reason) {
+    gap = Optional.of(reason);
+  }
+
+  synchronized String describe(String policy) {
+    if (policy.equals("default")) {
+      return "nearly every token has it";
+    }
+    String known =
+        counts.getOrDefault(policy, Map.of()).entrySet().stream()
+            .map(kind -> Amounts.count(kind.getValue(), kind.getKey()))
+            .collect(Collectors.joining(", "));
+    if (gap.isPresent()) {
+      return "who has it now is unknown, because "
+          + gap.get()
+          + (known.isEmpty() ? "" : " (at least " + known + ")");
+    }
+    return (known.isEmpty()
+            ? "no user, role, entity or group has it now"
+            : "who has it now: " + known)
+        + "; it also applies to older tokens that name it";
+  }
+}

@@ -1,0 +1,99 @@
+package vaultsnapshot.recovery.access;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/**
+ * What may be shown of an AppRole's secret ID. Nobody can log in with that.
+ *
+ * @param role the path of its role
+ * @param metadata such as {@code host=web1}; empty without any
+ */
+public record SecretId(String role, String accessor, String metadata, String createdAt) {
+  /**
+   * Reads those that haven't expired, the oldest first.
+   *
+   * @param folders those of the AppRole methods to search
+   * @param isWanted gets the key of each one's record
+   */
+  public static List<SecretId> in(
+      OpenSnapshot snapshot, List<String> folders, Predicate<String> isWanted, Instant now)
+      throws IOException {
+    if (folders.isEmpty()) {
+      return List.of();
+    }
+    RecordNames names = new RecordNames(snapshot);
+    Map<String, String> roles = new HashMap<>();
+    List<ItemPart> stored = new ArrayList<>();
+    snapshot.scan(
+        folders,
+        (key, content) -> {
+          RecordName name = names.of(key);
+          if (name.type().form() == RecordType.Form.APP_ROLE) {
+            ItemPart role = RecordReader.read(name, content.read(), now).getFirst();
+            role.secretIdFolder().ifPresent(folder -> roles.put(folder, role.path()));
+          } else if (name.type().form() == RecordType.Form.SECRET_ID && isWanted.test(key)) {
+            stored.add(RecordReader.read(name, content.read(), now).getFirst());
+          }
+        });
+    return stored.stream()
+        .filter(secretId -> !hasExpired(secretId, now))
+        .flatMap(secretId ->
+            Optional.ofNullable(roles.get(secretId.source().secretIdFolder()))
+                .map(role -> of(role, secretId.fields()))
+                .stream())
+        .sorted(Comparator.comparing(SecretId::createdAt))
+        .toList();
+  }
+
+  private static SecretId of(String role, JsonObject stored) {
+    JsonObject metadata = Json.objectOrEmpty(stored, "metadata");
+    return new SecretId(
+        role,
+        Json.text(stored, "secret_id_accessor").orElse("unknown"),
+        metadata.keySet().stream()
+            .map(key -> key + "=" + Json.text(metadata, key).orElse(""))
+            .collect(Collectors.joining(" ")),
+        Json.text(stored, "creation_time")
+            .map(time -> Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString())
+            .orElse("an unknown time"));
+  }
+
+  /** Go's zero time, in the year 1, stands for "never". */
+  public static boolean hasExpired(ItemPart secretId, Instant now) {
+    return Json.text(secretId.fields(), "expiration_time")
+        .map(Instant::parse)
+        .filter(end -> end.isAfter(Instant.EPOCH) && end.isBefore(now))
+        .isPresent();
+  }
+
+  SecretId at(String otherPath) {
+    return new SecretId(otherPath, accessor, metadata, createdAt);
+  }
+
+  String describe(boolean withRole) {
+    return "a secret ID%s works again: accessor %s, created at %s%s"
+        .formatted(
+            withRole ? " of " + role : "",
+            accessor,
+            createdAt,
+            metadata.isEmpty() ? "" : ", metadata " + metadata);
+  }
+}

@@ -1,0 +1,119 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.access.PolicyHolders;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+
+/** Turns the changes since a snapshot around, to say what its restore does to access. */
+final class RestoredAccess {
+  private final Engines snapshot;
+
+  /** The snapshot's entities and groups, by the folders of their engines. */
+  private final Map<String, IdentityStore> identities = new HashMap<>();
+
+  private RestoredAccess(Engines snapshot) {
+    this.snapshot = snapshot;
+  }
+
+  /**
+   * Returns first what comes back, and last what is removed.
+   *
+   * @param diff from the snapshot to the present data
+   */
+  static AccessChanges of(
+      OpenSnapshot snapshot, OpenSnapshot present, SnapshotDiff diff, List<SecretId> secretIds)
+      throws IOException, InterruptedException {
+    Engines old = new Engines(snapshot);
+    Engines now = new Engines(present);
+    List<ChangedItem> items =
+        diff.items().stream()
+            .sorted(Comparator.comparing((ChangedItem item) -> item.change().kind()).reversed())
+            .toList();
+    AccessChanges access =
+        AccessChanges.of(
+            items.stream().map(item -> item.change().path()).toList(),
+            List.of(old, now),
+            namespace -> PolicyHolders.in(now, namespace),
+            secretIds,
+            UnaryOperator.identity());
+    RestoredAccess restored = new RestoredAccess(old);
+    Map<String, List<String>> steps = new HashMap<>();
+    for (ChangedItem item : items) {
+      if (access.has(item.change().path())) {
+        steps
+            .computeIfAbsent(item.change().path(), _ -> new ArrayList<>())
+            .addAll(restored.describe(item));
+      }
+    }
+    return access.after(steps);
+  }
+
+  private List<String> describe(ChangedItem item) throws IOException {
+    Change change = item.change();
+    if (change.subject() == Change.Subject.LOCKED_NAMESPACE) {
+      return List.of("its changes are unknown, because it has its own unseal keys");
+    }
+    if (change.kind() == Change.Kind.ADDED) {
+      return List.of(
+          item.source().type().isOnlyByName() ? "its revocation is lifted" : "is removed");
+    }
+    List<String> steps = new ArrayList<>();
+    if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
+      steps.add(change.createdAgain() ? "the original comes back" : "comes back");
+      if (item.source().type().form() == RecordType.Form.IDENTITIES) {
+        steps.addAll(linksOf(item));
+        return steps;
+      }
+    }
+    change.fields().forEach(field -> steps.add(field.reversed().asStep()));
+    return steps;
+  }
+
+  /** A deleted entity or group has no changed fields, so only the snapshot knows its people. */
+  private List<String> linksOf(ChangedItem item) throws IOException {
+    String folder = item.source().folder();
+    IdentityStore store =
+        identities.containsKey(folder)
+            ? identities.get(folder)
+            : IdentityStore.read(snapshot.snapshot(), folder);
+    identities.put(folder, store);
+    List<String> steps = new ArrayList<>();
+    for (Identity identity : item.ids().stream().flatMap(id -> store.get(id).stream()).toList()) {
+      Map<Boolean, List<String>> linked =
+          store.linkedTo(identity).stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      other -> identity.isEntity() || identity.parents().contains(other.id()),
+                      Collectors.mapping(Identity::name, Collectors.toList())));
+      addList(steps, "policies", identity.policies());
+      addList(steps, "members", linked.getOrDefault(false, List.of()));
+      addList(
+          steps,
+          identity.isEntity() ? "groups" : "parent_groups",
+          linked.getOrDefault(true, List.of()));
+    }
+    return steps;
+  }
+
+  private static void addList(List<String> steps, String field, List<String> names) {
+    if (!names.isEmpty()) {
+      steps.add(field + " +" + String.join(" +", names));
+    }
+  }
+}
