@@ -163,7 +163,9 @@ final class RecoverDamageIT {
   void withoutOverwriteOnlyMissingItemsArePlanned() {
     assertThat(planWithoutOverwrite.out())
         .containsSubsequence(
-            "Missing in Vault: 1\n  auth/approle/role/mailer: with its secret IDs (3)",
+            "Changes who has access",
+            "\n  auth/approle/role/mailer: comes back",
+            "with its secret IDs (3)",
             "[pause]\n",
             "add --overwrite: 1\n  auth/approle/role/web");
     assertThat(planWithoutOverwrite.err())

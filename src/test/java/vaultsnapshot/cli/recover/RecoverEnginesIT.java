@@ -534,7 +534,7 @@ final class RecoverEnginesIT {
     assertThat(cli.out())
         .as(cli.err())
         .contains("vault secrets enable -path=pki -max-lease-ttl=315360000s pki")
-        .contains("  pki/issuer/new\n  pki/issuer/old\n", "list of revoked certificates");
+        .contains("  pki/issuer/new: comes back\n  pki/issuer/old: comes back\n", "list of revoked certificates");
 
     api.post(
         "pki/roles/apps", json("{'allow_any_name': true, 'key_type': 'ec', 'max_ttl': '8760h'}"));
@@ -610,9 +610,7 @@ final class RecoverEnginesIT {
 
     recover(POLICIES, file, "yes");
 
-    assertThat(cli.out())
-        .as(cli.err())
-        .contains("Missing in Vault: 1\n  sys/policies/acl/team/apps\n");
+    assertThat(cli.out()).as(cli.err()).contains("\n  sys/policies/acl/team/apps: comes back");
     assertThat(policy("team/apps")).isEqualTo(POLICY);
     assertThat(policy("changed")).isEqualTo("# none");
   }

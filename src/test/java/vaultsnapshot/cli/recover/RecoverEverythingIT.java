@@ -105,7 +105,7 @@ final class RecoverEverythingIT {
 
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
-        .contains("kv2/empty: Vault will delete it after 8760h", "type its path:\n  kv2/")
+        .contains("kv2/empty: Vault will delete it after 8760h", "  kv2/without-versions\n")
         .containsSubsequence(
             "Recovered", "older versions", "were deleted at that time", "IDs", "wrapping key");
     assertThat(everything.differences(vault.admin(), paths))

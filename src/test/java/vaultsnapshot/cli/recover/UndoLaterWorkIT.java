@@ -348,7 +348,7 @@ final class UndoLaterWorkIT {
 
     assertThat(output(vault.undo(accident), 0))
         .containsSubsequence(
-            "Gets access again",
+            "Changes who has access",
             "-admin +dev",
             "--old-credentials",
             "Undone.",

@@ -129,9 +129,9 @@ final class UndoOnThreeNodesIT {
   void planSaysWhatHappensToEachItem() {
     assertThat(output(result, 0).replaceAll("\\s+", " "))
         .containsSubsequence(
-            "Gets access again",
+            "Changes who has access",
             "its present secret IDs (1) stop working",
-            "auth/approle/role/mailer comes back; with its secret IDs (1)",
+            "auth/approle/role/mailer comes back with its secret IDs (1)",
             "identity/group/name/dev comes back with its old ID",
             "Comes back",
             "the present engine moves to pay-replaced/",
