@@ -138,6 +138,8 @@ public final class FieldMerge {
   private Set<String> mergeCredentials(boolean oldCredentials) {
     Set<String> settled = new HashSet<>(rules.credentials());
     Set<String> goingBack = new HashSet<>(oldCredentials ? rules.credentials() : Set.of());
+    List<String> erased = new ArrayList<>(rules.erasedPasswords(from, to));
+    erased.retainAll(rules.erasedPasswords(from, now));
     for (Fields.Account account : rules.accounts()) {
       List<String> changed = rules.differing(account.others(), from, to);
       boolean hasOtherPassword = differ(account.password(), from, to);
@@ -151,6 +153,7 @@ public final class FieldMerge {
         }
       }
     }
+    goingBack.addAll(erased);
     Fields.copy(goingBack, from, merged);
     settled.addAll(goingBack);
     return settled;

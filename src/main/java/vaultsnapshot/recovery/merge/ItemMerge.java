@@ -152,6 +152,8 @@ final class ItemMerge {
       // Its present settings can name versions that the old key lacks.
       return Merge.writing(new Wanted.Item(item, engine, now, Optional.of(old), true));
     }
+    List<String> kept = new ArrayList<>(lost);
+    kept.removeAll(Merge.apiNames(rulesOf(old).differing(result.fields(), now.get().fields())));
     // Secret IDs are records of their own, so the fields don't show that they come back.
     FieldMerge.Result ofAllRecords = oldCredentials && !lost.isEmpty() ? result.writing() : result;
     return Merge.ofFields(
@@ -164,7 +166,7 @@ final class ItemMerge {
                     now,
                     Optional.of(withFields(old, result.fields())),
                     oldCredentials))
-        .noting(item, Reason.KEPT_CREDENTIALS, oldCredentials ? List.of() : lost);
+        .noting(item, Reason.KEPT_CREDENTIALS, oldCredentials ? List.of() : kept);
   }
 
   /** Only records in JSON have fields that are merged alone. All others go back as they were. */
@@ -201,8 +203,7 @@ final class ItemMerge {
    * or a repair by hand, or something new.
    */
   private Merge mergeWithNamesake(ItemRef item, Engine engine, StoredItem old, StoredItem now) {
-    if (old.source().type().hasId()
-        || states.hasComeBack(states.oldEngineIn(old.source().folder()).orElseThrow())) {
+    if (old.source().type().hasId()) {
       return Merge.NOTHING;
     }
     if (!isSameSettings(old, now)) {

@@ -25,10 +25,7 @@ public final class ThreeStates {
     return Optional.ofNullable(oldByFolder.get(folder));
   }
 
-  /**
-   * Returns whether the accident deleted an engine, which exists again. What it contains now is the
-   * original, and not something that was created again.
-   */
+  /** Returns whether the accident deleted an engine, which exists again. */
   boolean hasComeBack(MountedEngine old) {
     return to.engine(old.uuid()).isEmpty() && now.engine(old.uuid()).isPresent();
   }

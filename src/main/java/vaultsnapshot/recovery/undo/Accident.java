@@ -147,7 +147,7 @@ public final class Accident {
 
   /**
    * {@code diff} doesn't look into an engine that the accident has deleted, or moved to another
-   * namespace. Once that is back, the items that it still lacks count too.
+   * namespace. Once that is back, the items that it lacks or has with other content count too.
    */
   private boolean addLostRecords(Engines fresh) throws IOException {
     boolean hasAny = false;
@@ -164,8 +164,7 @@ public final class Accident {
           EntryReader present = new EntryReader(fresh.snapshot().archive().open())) {
         while (records.next(old.folder())) {
           boolean isLost =
-              !present.find(records.key())
-                  || (then.isPresent() && !Arrays.equals(records.value(), present.value()));
+              !present.find(records.key()) || !Arrays.equals(records.value(), present.value());
           RecordName name = isLost ? names.of(records.key()) : null;
           if (name != null && (name.type().form().isEntry() || name.type().form().hasDefaults())) {
             touched.add(

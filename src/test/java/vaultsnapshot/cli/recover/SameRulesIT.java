@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.cli.recover.OperatedCluster.json;
 import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -106,5 +107,42 @@ final class SameRulesIT {
     assertThat(output(vault.recover(vault.withToken(token), snapshot, "limited/"), 0))
         .contains("your token may not read");
     assertThat(vault.has(engine + "/data/db")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void erasedTokenComesBackOnlyToItsOwnAddress(String command) {
+    String config = "auth/k8s-%s/config".formatted(command);
+    String body =
+        "{'kubernetes_host':'https://127.0.0.1:%d','disable_local_ca_jwt':true,'kubernetes_ca_cert':'%s'%s}";
+    String ca = vault.cluster().ca().pem();
+    vault.enable("auth/k8s-" + command, "kubernetes");
+    vault.write(config, body, 1, ca, ",'token_reviewer_jwt':'eyJhbGciOiJSUzI1NiJ9.e30.c2ln'");
+    String snapshot = vault.snapshot();
+    vault.write(config, body, 1, ca, "");
+
+    assertThat(bringBack(command, snapshot, config))
+        .contains("bring back its token_reviewer_jwt, which was erased")
+        .doesNotContain("--old-credentials");
+    assertThat(vault.read(config, "token_reviewer_jwt_set")).isEqualTo("true");
+
+    vault.write(config, body, 2, ca, "");
+    output(
+        command.equals("undo")
+            ? vault.undo(snapshot, "--path", config)
+            : vault.recover(snapshot, config, "--overwrite"),
+        3);
+    assertThat(vault.read(config, "token_reviewer_jwt_set")).isEqualTo("false");
+  }
+
+  @Test
+  void folderSkipsWhatWasAlreadyDeleted() {
+    String engine = kv("skipping", "{}");
+    List.of("kept", "deleted")
+        .forEach(name -> vault.write(engine + "/data/" + name, "{'data':{'value':'old'}}"));
+    vault.delete(engine + "/data/deleted");
+
+    assertThat(bringBack("recover", vault.snapshot(), engine + "/"))
+        .contains("type its path:\n  skipping/deleted");
   }
 }

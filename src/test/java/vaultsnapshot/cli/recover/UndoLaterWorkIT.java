@@ -491,4 +491,18 @@ final class UndoLaterWorkIT {
         .isEmpty();
     assertThat(output(vault.undo(accident), 0)).contains("There is nothing to undo");
   }
+
+  @Test
+  void keyThatWasCreatedAfterAPartialRunIsAConflict() {
+    vault.enable("partial", "transit");
+    vault.write("partial/keys/urgent", "{}");
+    vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
+    String[] accident = around(() -> vault.delete("sys/mounts/partial"));
+    output(vault.undo(with(accident, "--path", "partial/keys/urgent")), 0);
+    vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
+
+    assertThat(output(vault.undo(accident), 3))
+        .containsSubsequence("Conflicts", "partial/keys/orders", "another one was created")
+        .doesNotContain("Undone");
+  }
 }

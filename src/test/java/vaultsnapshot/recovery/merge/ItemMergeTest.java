@@ -125,7 +125,7 @@ final class ItemMergeTest {
           """
           # from                            | to         | now                               | options         | result
           login U u/; item U user/ann ttl=1 | ''         | =                                 | ''              | enable auth/u/
-          login U u/; item U user/ann ttl=1 | ''         | login U u/; item U user/ann ttl=2 | ''              | ''
+          login U u/; item U user/ann ttl=1 | ''         | login U u/; item U user/ann ttl=2 | ''              | CREATED_AGAIN auth/u/users/ann
           login U u/; item U user/ann ttl=1 | ''         | login U u/                        | line:auth/u/    | create auth/u/users/ann ttl=1
           login U u/; item U user/ann ttl=1 | login U u/ | ''                                | ''              | ENGINE_DISABLED auth/u/users/ann (auth/u/)
           login U u/; item U user/ann ttl=1 | login U u/ | =                                 | path:auth/other | ''

@@ -135,6 +135,23 @@ public final class Fields {
     return Collections.unmodifiableList(accounts);
   }
 
+  /**
+   * Returns the passwords with which Vault logs in elsewhere, and that a later state has lost. They
+   * can go back without replacing anything, but only to the same name and address.
+   */
+  public List<String> erasedPasswords(JsonObject old, JsonObject later) {
+    Set<String> erased = new LinkedHashSet<>();
+    Set<String> elsewhere = new HashSet<>();
+    for (Account account : accounts) {
+      boolean isErased =
+          account.password().stream().noneMatch(field -> isSet(later.get(field)))
+              && differing(account.others(), old, later).isEmpty();
+      (isErased ? erased : elsewhere).addAll(differing(account.password(), old, later));
+    }
+    erased.removeAll(elsewhere);
+    return List.copyOf(erased);
+  }
+
   public JsonObject defaults() {
     return defaults.deepCopy();
   }

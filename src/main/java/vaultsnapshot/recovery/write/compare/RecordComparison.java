@@ -210,6 +210,14 @@ public final class RecordComparison {
       result = replace(changes);
     } else {
       JsonObject settings = withPresentCredentials(then, present, bound);
+      List<String> erased =
+          presentPart.type().fields().erasedPasswords(then.fields(), present.fields()).stream()
+              .map(Fields::apiName)
+              .toList();
+      if (!erased.isEmpty()) {
+        changes.add("bring back its %s, which was erased".formatted(enumerate(erased)));
+        credentials.removeAll(erased);
+      }
       List<String> problems =
           present.source().isTransitKey()
               ? TransitRecords.fitVersions(settings, present)
@@ -296,6 +304,7 @@ public final class RecordComparison {
     for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
       Fields.copy(kept, present.fields().deepCopy(), fields);
     }
+    Fields.copy(rules.erasedPasswords(then.fields(), present.fields()), then.fields(), fields);
     return rules.unflatten(fields);
   }
 
