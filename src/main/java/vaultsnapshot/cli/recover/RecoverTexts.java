@@ -39,7 +39,7 @@ final class RecoverTexts {
 
   /** Returns whole lines about the writes that concern access. No other list has these. */
   static String access(RecoveryPlan plan, FolderCounts folders) {
-    Section section = Section.ofAccess(false).marking(plan.paused());
+    Section section = Section.ofAccess(plan.access(), false).marking(plan.paused());
     plan.decisions()
         .forEach((path, decision) -> {
           if (plan.access().has(path)) {

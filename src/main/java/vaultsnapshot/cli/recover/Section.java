@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.access.AccessChanges;
 
@@ -21,14 +23,18 @@ final class Section {
   /** With more characters, each remark after a colon gets a line. */
   private static final int MAX_REMARKS = 80;
 
+  /** Up to so many changes of access in a folder are always shown. */
+  private static final int MAX_UNFOLDED = 8;
+
   private final String title;
   private final boolean hasColumns;
   private final Map<String, Set<String>> remarks = new TreeMap<>();
   private final Map<String, List<String>> advice = new HashMap<>();
   private final Set<String> paused = new HashSet<>();
 
-  /** Whether lines with remarks are folded too. */
-  private boolean foldsRemarks;
+  /** Which lines can be shortened to their folders. */
+  private Predicate<String> isFoldable =
+      path -> remarksOf(path).isEmpty() && !paused.contains(path);
 
   Section(String title) {
     this(title, true);
@@ -42,11 +48,16 @@ final class Section {
     this.hasColumns = hasColumns;
   }
 
-  /** Returns the section that stands first. Each of its lines has a remark. */
-  static Section ofAccess(boolean hasColumns) {
+  /**
+   * Returns the section that stands first. All its lines have remarks, so it folds the crowded
+   * folders.
+   */
+  static Section ofAccess(AccessChanges access, boolean hasColumns) {
     Section section =
         new Section(AccessChanges.HEADING + ". To leave one out, add --exclude PATH", hasColumns);
-    section.foldsRemarks = true;
+    ToLongFunction<String> neighbours = access.neighbours();
+    section.isFoldable =
+        path -> neighbours.applyAsLong(path) > MAX_UNFOLDED && !section.advice.containsKey(path);
     return section;
   }
 
@@ -77,13 +88,7 @@ final class Section {
   /** Returns whole lines. Many paths can be shortened to their folders. */
   String text(FolderCounts folders) {
     FolderCounts.Summary summary =
-        folders.summarize(
-            remarks.keySet().stream()
-                .filter(path ->
-                    foldsRemarks
-                        ? !advice.containsKey(path)
-                        : (remarksOf(path).isEmpty() && !paused.contains(path)))
-                .toList());
+        folders.summarize(remarks.keySet().stream().filter(isFoldable).toList());
     int width =
         remarks.keySet().stream()
             .filter(path -> !remarksOf(path).isEmpty())

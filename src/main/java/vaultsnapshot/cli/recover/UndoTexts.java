@@ -70,7 +70,7 @@ record UndoTexts(
    */
   String plan(
       UndoPlan plan, List<FullPath> added, Map<String, String> later, List<FullPath> differing) {
-    Section access = Section.ofAccess(true);
+    Section access = Section.ofAccess(plan.access(), true);
     Section comesBack = new Section("Comes back");
     Section goesBack = new Section("Goes back");
     Section conflicts = new Section(CONFLICTS);

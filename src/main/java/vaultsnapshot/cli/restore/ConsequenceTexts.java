@@ -3,6 +3,7 @@ package vaultsnapshot.cli.restore;
 import static vaultsnapshot.cli.restore.Rows.row;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,6 +84,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
         list(
             AccessChanges.HEADING + ":",
             access.remarks().keySet().stream()
+                .sorted(Comparator.comparingLong(access.neighbours()))
                 .map(path ->
                     (path + ": " + String.join("; ", access.describe(path, listAll)))
                         .replaceFirst(": $", ""))

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,6 +55,10 @@ public record AccessChanges(
       throws IOException, InterruptedException {
     Map<String, List<String>> remarks = new LinkedHashMap<>();
     Map<String, PolicyHolders> byNamespace = new HashMap<>();
+    boolean changesHolders =
+        paths.stream()
+            .map(path -> AccessRule.nameInNamespace(snapshots.getFirst(), path))
+            .anyMatch(name -> name.startsWith("auth/") || name.startsWith("identity/"));
     for (String path : paths) {
       for (Engines snapshot : snapshots) {
         if (AccessRule.concerns(snapshot, path)) {
@@ -66,7 +71,9 @@ public record AccessChanges(
                     ? byNamespace.get(namespace)
                     : holders.in(namespace);
             byNamespace.put(namespace, known);
-            people.add(known.describe(name.substring(PolicyHolders.FOLDER.length())));
+            people.add(
+                known.describe(name.substring(PolicyHolders.FOLDER.length()))
+                    + (changesHolders ? "; other lines here can add holders" : ""));
           }
           remarks.put(show.apply(path), people);
           break;
@@ -131,5 +138,20 @@ public record AccessChanges(
         : Optional.of(
             "Secret IDs work again (%d). To destroy one, take its accessor from the plan, and run: vault write %s secret_id_accessor=ACCESSOR"
                 .formatted(all.size(), Printable.shellWord(role + "/secret-id-accessor/destroy")));
+  }
+
+  /**
+   * Returns for each path how many of these its folder has. A few groups mustn't vanish among many
+   * users.
+   */
+  public ToLongFunction<String> neighbours() {
+    Map<String, Long> counts =
+        remarks.keySet().stream()
+            .collect(Collectors.groupingBy(AccessChanges::folderOf, Collectors.counting()));
+    return path -> counts.getOrDefault(folderOf(path), 0L);
+  }
+
+  private static String folderOf(String path) {
+    return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
   }
 }

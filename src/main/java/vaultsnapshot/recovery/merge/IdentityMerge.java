@@ -40,8 +40,31 @@ public final class IdentityMerge {
    */
   public static MergedIdentities of(
       ThreeStates states, MountedEngine engine, Choice choice, Reach reach, Set<String> returning) {
-    IdentityDraft draft =
-        new IdentityDraft(states, engine, reach, findStandingCopies(states, engine, choice, reach));
+    IdentityDraft byIds = new IdentityDraft(states, engine, reach, Map.of());
+    Map<String, String> copies = findStandingCopies(states, byIds, byIds.now, choice);
+    while (true) {
+      MergedIdentities merged =
+          withCopies(
+              states,
+              new IdentityDraft(states, engine, reach, Map.copyOf(copies)),
+              engine,
+              choice,
+              returning);
+      // A namesake can lose what tells it from a copy. Otherwise only the next run would link it.
+      int before = copies.size();
+      findStandingCopies(states, byIds, merged.afterwards(), choice).forEach(copies::putIfAbsent);
+      if (copies.size() == before) {
+        return merged;
+      }
+    }
+  }
+
+  private static MergedIdentities withCopies(
+      ThreeStates states,
+      IdentityDraft draft,
+      MountedEngine engine,
+      Choice choice,
+      Set<String> returning) {
     if (states.now.hasNamespaceOf(engine)) {
       new IdentityMerge(draft, choice).run();
       new MembershipMerge(draft, choice).run();
@@ -57,15 +80,15 @@ public final class IdentityMerge {
 
   /** A copy stands for its original, unless that is excluded, or is to come back itself. */
   private static Map<String, String> findStandingCopies(
-      ThreeStates states, MountedEngine engine, Choice choice, Reach reach) {
-    IdentityDraft byIds = new IdentityDraft(states, engine, reach, Map.of());
+      ThreeStates states, IdentityDraft byIds, IdentityStore present, Choice choice) {
+    Reach reach = byIds.reach;
     Set<String> methods =
         states.now.workingEngines().stream()
             .map(method -> method.engine().accessor())
             .collect(Collectors.toSet());
     Map<String, String> copies =
         new HashMap<>(
-            Copies.find(byIds.from, byIds.now, reach, alias -> methods.contains(alias.accessor())));
+            Copies.find(byIds.from, present, reach, alias -> methods.contains(alias.accessor())));
     copies
         .entrySet()
         .removeIf(copy -> {

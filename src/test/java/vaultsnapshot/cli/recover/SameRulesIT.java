@@ -145,4 +145,17 @@ final class SameRulesIT {
     assertThat(bringBack("recover", vault.snapshot(), engine + "/"))
         .contains("type its path:\n  skipping/deleted");
   }
+
+  @Test
+  void quotaWithoutItsEngineIsRefusedInThePlan() {
+    vault.write(kv("limits", "{}") + "/data/db", "{'data':{'value':'old'}}");
+    vault.write("sys/quotas/rate-limit/slow", "{'rate':900,'path':'limits/'}");
+    String snapshot = vault.snapshot();
+    vault.delete("sys/mounts/limits");
+
+    assertThat(output(vault.recover(snapshot, "sys/quotas/rate-limit/slow", "--dry-run"), 3))
+        .contains("Vault has no engine at limits/");
+    output(vault.recover(snapshot, "sys/quotas/rate-limit/slow", "limits/"), 0);
+    assertThat(vault.read("sys/quotas/rate-limit/slow", "path")).isEqualTo("limits/");
+  }
 }

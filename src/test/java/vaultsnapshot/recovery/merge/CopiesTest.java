@@ -82,4 +82,16 @@ final class CopiesTest {
         .extracting(write -> write.item().id())
         .containsExactlyInAnyOrder("A", "B");
   }
+
+  @Test
+  void namesakeThatLosesItsOtherMembershipIsLinkedInTheSameRun() {
+    MergedIdentities merged =
+        recover(
+            "entity A ann; group G g @A; group H h",
+            "entity B ann; group G g; group H h @B",
+            "overwrite path:group/");
+
+    assertThat(merged.afterwards().get("G").orElseThrow().members()).containsExactly("B");
+    assertThat(merged.afterwards().get("H").orElseThrow().members()).isEmpty();
+  }
 }

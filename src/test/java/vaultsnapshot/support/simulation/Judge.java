@@ -50,7 +50,8 @@ public record Judge(
           .filter(other ->
               staysGone
                   && !(to.containsKey(old.id()) && to.containsKey(other))
-                  && Thing.isCopy(old.id(), other, from, now))
+                  && (Thing.isCopy(old.id(), other, from, now)
+                      || Thing.isCopy(old.id(), other, from, after)))
           .forEach(copy -> copies.put(old.id(), copy));
     }
     return new Judge(withIds(from, copies), withIds(to, copies), now, after, path, excluded);
@@ -281,6 +282,10 @@ public record Judge(
               && after.values().stream()
                   .anyMatch(other -> isSame(old, other) && !to.containsKey(other.id()));
       return hasLostAnEnd ? hasUnlinkedNamesake(old) : !isRepaired && !isSame(old, result);
+    }
+    if (damaged == null && result != null && now.containsKey(id) && now.get(id).lacksValue()) {
+      // Only settings were written later, and those that the secret didn't have can stay.
+      return !result.fields().entrySet().containsAll(old.fields().entrySet());
     }
     if (result == null || damaged == null) {
       return result == null

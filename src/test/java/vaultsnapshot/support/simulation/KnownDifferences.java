@@ -52,6 +52,10 @@ public record KnownDifferences(
                 && (now.containsKey(old.id())
                     || namesakesOf(old).anyMatch(other -> from.containsKey(other.id())))));
     rows.put(
+        "a secret's first value",
+        anyChosen(old ->
+            old.lacksValue() && now.containsKey(old.id()) && !now.get(old.id()).lacksValue()));
+    rows.put(
         "a path without a slash",
         from.values().stream()
             .anyMatch(old -> paths.stream().anyMatch(path -> old.path().startsWith(path + "/"))));

@@ -91,8 +91,9 @@ public final class RandomWork {
       write("auth/approle/role/" + name, "{'token_policies':'%s'}", policies());
       createSecretId("auth/approle/role/" + name);
       write("transit/keys/" + name, "{}");
-      write("pki/roles/" + name, "{'allowed_domains':'%s'}", word());
+      // Without a CA, Vault would store the role in another form, which its API doesn't show.
       generateCa("pki/", name);
+      write("pki/roles/" + name, "{'allowed_domains':'%s'}", word());
       write(
           "sys/quotas/rate-limit/" + name,
           "{'rate':900,'path':'%s'}",

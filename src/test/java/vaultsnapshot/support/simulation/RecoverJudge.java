@@ -86,7 +86,7 @@ public final class RecoverJudge {
     if (old == null) {
       return givesWay(present);
     }
-    return mayReplace(old)
+    return (mayReplace(old) || (present.lacksValue() && !old.lacksValue()))
         && isChosen(old)
         && result != null
         && Objects.equals(
@@ -189,7 +189,10 @@ public final class RecoverJudge {
     return view.values().stream()
         .filter(other -> other.isIdentity() && other.path().equals(from.get(id).path()))
         .map(Thing::id)
-        .filter(other -> !now.containsKey(other) || Thing.isCopy(id, other, from, now))
+        .filter(other ->
+            !now.containsKey(other)
+                || Thing.isCopy(id, other, from, now)
+                || Thing.isCopy(id, other, from, after))
         .findFirst();
   }
 

@@ -3,9 +3,12 @@ package vaultsnapshot.recovery.recover.online;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
@@ -14,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.JsonItem;
 import vaultsnapshot.recovery.write.api.MountSettings;
@@ -94,8 +98,48 @@ public final class SystemItems implements ApiItems {
                 "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
         receiver.accept(new Item(name, _ -> LiveComparison.of(refusal)));
       } else {
-        receiver.accept(item(name, record.getValue()));
+        Item item = item(name, record.getValue());
+        receiver.accept(
+            name.startsWith(Quotas.FOLDER)
+                ? needingItsEngine(item, Quotas.enginePathOf(record.getValue()))
+                : item);
       }
     }
+  }
+
+  /** The server refuses a quota for a path without an engine. */
+  private Item needingItsEngine(Item quota, String path) {
+    Optional<Engine> engine =
+        source
+            .snapshot
+            .owning(path)
+            .filter(each ->
+                source.request.selection().paths().stream()
+                    .noneMatch(typed -> typed.asFolder().path().startsWith(each.fullPath())));
+    Difference refusal =
+        Difference.because(
+            "Vault has no engine at %s. Recover that in the same run."
+                .formatted(source.request.show(path)));
+    return new Item(
+        quota.name(),
+        target -> {
+          LiveComparison comparison = quota.comparer().compare(target);
+          boolean writes =
+              comparison.difference().state() == Difference.State.MISSING
+                  || (comparison.difference().state() != Difference.State.SAME
+                      && source.request.overwrite());
+          return writes && engine.isPresent() && hasNothingAtPathOf(engine.get())
+              ? LiveComparison.of(refusal)
+              : comparison;
+        });
+  }
+
+  /** Returns false if the token may not list the engines. */
+  private boolean hasNothingAtPathOf(Engine engine) throws IOException, InterruptedException {
+    DataApi api = source.live.api().in(engine.namespace());
+    return Task.unlessRefused(
+            () -> api.read(engine.mount().isLogin() ? "sys/auth" : "sys/mounts").orElse(Json.of()))
+        .filter(all -> !all.has(engine.mount().path().replaceFirst("^auth/", "")))
+        .isPresent();
   }
 }

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
@@ -33,6 +34,8 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 public final class IdentityWrites {
   /** A standby of OpenBao answers reads itself, and shows a write a moment later. */
   public static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
+
+  private static final String ENTITIES = "member_entity_ids";
 
   private static final Fields RULES = Fields.ofApi().shows("policies aliases");
 
@@ -155,7 +158,7 @@ public final class IdentityWrites {
     Identity present = write.expected().orElse(write.wanted());
     if (!present.nameKey().equals(write.wanted().nameKey())
         && wantedNames.contains(present.nameKey())) {
-      engine.write(
+      update(
           present.idPath(),
           withType(present, Json.of("name", present.name() + "-" + present.id())));
     }
@@ -180,7 +183,7 @@ public final class IdentityWrites {
           engine.write(wanted.isEntity() ? "entity" : "group", withType(wanted, body));
       newIds.put(wanted.id(), Json.text(created, "id").orElseThrow(ChangedSincePlan::new));
     } else if (!body.isEmpty()) {
-      engine.write(wanted.idPath(), withType(wanted, body));
+      update(wanted.idPath(), withType(wanted, body));
     }
     for (Alias alias : wanted.aliases()) {
       if (write.expected().stream()
@@ -254,7 +257,7 @@ public final class IdentityWrites {
     for (Membership link : links) {
       Set<String> ids =
           members.computeIfAbsent(
-              link.isNested() ? "member_group_ids" : "member_entity_ids",
+              link.isNested() ? "member_group_ids" : ENTITIES,
               field -> new LinkedHashSet<>(Json.texts(live, field)));
       if (gained) {
         ids.add(link.member());
@@ -265,7 +268,32 @@ public final class IdentityWrites {
     JsonObject body = new JsonObject();
     // As a list, a thousand members are more texts than OpenBao accepts in a request.
     members.forEach((field, ids) -> body.addProperty(field, String.join(",", ids)));
-    engine.write(path, body);
+    update(path, body);
+  }
+
+  /**
+   * After a merge of entities, Vault can keep a deleted one in a group, and then refuses each write
+   * that leaves it there.
+   */
+  private void update(String path, JsonObject body) throws IOException, InterruptedException {
+    try {
+      engine.write(path, body);
+    } catch (VaultException refused) {
+      Set<String> members =
+          new LinkedHashSet<>(
+              body.has(ENTITIES)
+                  ? List.of(body.get(ENTITIES).getAsString().split(",", -1))
+                  : Json.texts(engine.read(path).orElse(Json.of()), ENTITIES));
+      Optional<List<String>> existing =
+          members.isEmpty()
+              ? Optional.empty()
+              : Task.unlessRefused(() -> engine.api().list(engine.path() + "entity/id"));
+      if (existing.isEmpty() || !members.retainAll(Set.copyOf(existing.get()))) {
+        throw refused;
+      }
+      body.addProperty(ENTITIES, String.join(",", members));
+      engine.write(path, body);
+    }
   }
 
   private void requireWritten(Write write) throws IOException, InterruptedException {

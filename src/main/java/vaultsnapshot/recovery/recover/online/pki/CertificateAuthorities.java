@@ -204,6 +204,10 @@ final class CertificateAuthorities {
     if (text(present, "default").isEmpty()) {
       return whenMissing(issuer.id());
     }
+    if (staysMissing(issuer)) {
+      return Difference.SAME.losing(
+          List.of("its default CA. Also recover " + shownEngine + nameOf(issuer)));
+    }
     if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
       return Difference.of(
               State.DIFFERENT,
