@@ -37,7 +37,7 @@ final class RecoverSimulationIT {
   }
 
   static LongStream seeds() {
-    long first = Long.getLong("seed", 1);
+    long first = Long.getLong("seed", 12);
     return LongStream.range(first, first + Integer.getInteger("rounds", 3));
   }
 

@@ -36,7 +36,7 @@ final class UndoSimulationIT {
   }
 
   static LongStream seeds() {
-    long first = Long.getLong("seed", 4);
+    long first = Long.getLong("seed", 8);
     return LongStream.range(first, first + Integer.getInteger("rounds", 3));
   }
 
