@@ -4,9 +4,10 @@
  * <ol>
  *   <li>{@code Planner} lists the steps. {@code Router} gives each typed path its {@code Route}.
  *   <li>The package {@code records} compares what comes back in a pause, and {@code online} what
- *       Vault's API writes. {@code identity} has entities and groups. All put their decisions into the types of {@code plan}.
- *   <li>{@code write.references} refuses what would break a working reference. The result is a {@code
- *       RecoveryPlan}.
+ *       Vault's API writes. {@code identity} has entities and groups. All put their decisions into
+ *       the types of {@code plan}.
+ *   <li>{@code write.references} refuses what would break a working reference. The result is a
+ *       {@code RecoveryPlan}.
  *   <li>After the user has agreed, {@code write.pause} writes the records, and {@code Recovery} the
  *       items of the API.
  * </ol>

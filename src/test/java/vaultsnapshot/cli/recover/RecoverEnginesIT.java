@@ -534,7 +534,9 @@ final class RecoverEnginesIT {
     assertThat(cli.out())
         .as(cli.err())
         .contains("vault secrets enable -path=pki -max-lease-ttl=315360000s pki")
-        .contains("  pki/issuer/new: comes back\n  pki/issuer/old: comes back\n", "list of revoked certificates");
+        .contains(
+            "  pki/issuer/new: comes back\n  pki/issuer/old: comes back\n",
+            "list of revoked certificates");
 
     api.post(
         "pki/roles/apps", json("{'allow_any_name': true, 'key_type': 'ec', 'max_ttl': '8760h'}"));
