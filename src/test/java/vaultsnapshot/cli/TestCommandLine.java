@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.recover.PauseProgress;
 import vaultsnapshot.cli.restore.StageTexts;
@@ -35,9 +36,14 @@ public final class TestCommandLine {
 
   /** Runs an action on the command's thread whenever it prints this text. */
   public void when(String text, Runnable action) {
+    when(printed -> printed.contains(text), action);
+  }
+
+  /** Runs an action on the command's thread whenever it prints a text that matches. */
+  public void when(Predicate<String> text, Runnable action) {
     listener =
         listener.andThen(printed -> {
-          if (printed.contains(text)) {
+          if (text.test(printed)) {
             action.run();
           }
         });

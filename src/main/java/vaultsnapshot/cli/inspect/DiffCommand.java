@@ -160,7 +160,7 @@ public final class DiffCommand implements Callable<Integer> {
     if (!namespace.isEmpty() && !before.namespaces().contains(namespace)) {
       after.namespace(context.namespace()); // Explains that it doesn't exist.
     }
-    return SnapshotDiff.between(before, after, scope());
+    return SnapshotDiff.withExpiries(before, after, scope());
   }
 
   /** Prints a line for each snapshot since a time. It keeps only two of them at once. */
@@ -189,7 +189,8 @@ public final class DiffCommand implements Callable<Integer> {
         newer = Optional.of(older);
         if (later.isPresent()) {
           try (Stored end = later.get()) {
-            SnapshotDiff diff = SnapshotDiff.between(older.snapshot(), end.snapshot(), scope());
+            SnapshotDiff diff =
+                SnapshotDiff.withExpiries(older.snapshot(), end.snapshot(), scope());
             intervals.addFirst(
                 new Interval(
                     older.file().location(),

@@ -176,6 +176,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
     }
     long entries = change.entries().orElse(0L);
     switch (change.subject()) {
+      case EXPIRED_SECRET -> details.add("expired");
       case RECORD -> details.add("record in the storage");
       case LOCKED_NAMESPACE ->
           details.add(

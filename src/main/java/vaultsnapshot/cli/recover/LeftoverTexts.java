@@ -69,6 +69,9 @@ record LeftoverTexts(
       case DESTROYED_LATER ->
           "doesn't get its old value, because version %s was destroyed after %s"
               .formatted(all, end);
+      case TRIMMED ->
+          "its versions before %s were trimmed, so it can't read what they have encrypted"
+              .formatted(all);
       case NAME_TAKEN -> "%s is in its old place".formatted(path);
       case ALIAS_TAKEN ->
           "it doesn't get its old alias, because an alias of %s is in the way".formatted(path);
@@ -101,8 +104,29 @@ record LeftoverTexts(
           "its link to %s is left out, because that is gone or not chosen".formatted(path);
       case ALREADY_DELETED ->
           "was already deleted before the accident; 'recover' brings back its versions";
-      case DESTROYED_VERSIONS -> "its older versions %s stay destroyed".formatted(all);
+      case EXPIRED ->
+          "has expired, as was planned before the accident; 'recover' can bring it back";
+      case DESTROYED_VERSIONS ->
+          "its older versions %s stay destroyed. %s".formatted(all, howToRead(leftover));
+      case REMOVED_VERSIONS ->
+          "the lower max_versions has removed its versions %s. %s"
+              .formatted(all, howToRead(leftover));
     };
+  }
+
+  private String howToRead(Leftover versions) {
+    return "To read one, run: %s kv get %s --secret-version %s --snapshot %s%s"
+        .formatted(
+            program(),
+            word(versions.item().path()),
+            versions.details().getLast(),
+            Printable.shellWord(from),
+            sharedOptions);
+  }
+
+  private String program() {
+    return (namespace.isEmpty() ? "" : "VAULT_NAMESPACE=" + Printable.shellWord(namespace) + " ")
+        + "vault-snapshot";
   }
 
   /**
@@ -133,17 +157,23 @@ record LeftoverTexts(
   private String takeBack(Leftover conflict, List<FullPath> differing) {
     FullPath path = conflict.item().path();
     FullPath other = new FullPath(String.join("", conflict.details()));
-    String variable =
-        namespace.isEmpty() ? "" : "VAULT_NAMESPACE=" + Printable.shellWord(namespace) + " ";
-    String command = variable + "vault-snapshot undo " + Printable.shellWord(from);
+    String command = program() + " undo " + Printable.shellWord(from);
     String second = to.map(snapshot -> " " + Printable.shellWord(snapshot)).orElse("");
     return switch (conflict.reason()) {
       case BOUND_TO_PASSWORD ->
           "To take it back with the old password, run: %s%s --path %s --old-credentials %s%s"
               .formatted(command, second, word(path), word(path), sharedOptions);
       case LIFTS_REVOCATION ->
-          "To let those certificates log in again, run: %svault-snapshot recover %s --overwrite --snapshot %s%s"
-              .formatted(variable, word(path), Printable.shellWord(from), sharedOptions);
+          "To let those certificates log in again, run: %s recover %s --overwrite --snapshot %s%s"
+              .formatted(program(), word(path), Printable.shellWord(from), sharedOptions);
+      case TRIMMED ->
+          "To bring them back under another name, run: %s recover %s --to %s --snapshot %s%s"
+              .formatted(
+                  program(),
+                  word(path),
+                  word(new FullPath(path.text() + "-untrimmed")),
+                  Printable.shellWord(from),
+                  sharedOptions);
       case ENGINE_DISABLED ->
           "To bring back the engine anyway, run: %s --path %s%s"
               .formatted(command, word(other), sharedOptions);

@@ -73,7 +73,7 @@ final class PauseTexts {
                         String.join(", ", plan.target().standbys().keySet()))));
   }
 
-  /** Names what the restore alone doesn't do. A second run would find the data, and do nothing. */
+  /** Names the steps after the restore that an interrupted command may have missed. */
   static List<String> unfinished(PausePlan plan) {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {

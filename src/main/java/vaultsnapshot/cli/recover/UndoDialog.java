@@ -63,10 +63,7 @@ record UndoDialog(
       // Colleagues went on working while the keys were entered.
       reader.forgetIfOutdated();
       PresentCluster cluster = reader.readWithAnyToken();
-      UndoPlan plan =
-          new UndoPlanner(accident.first(), cluster, accident.with(cluster), choice)
-              .plan()
-              .plus(accident.findLastingDamage(cluster, choice));
+      UndoPlan plan = new UndoPlanner(accident, cluster, choice).plan();
       Optional<PausePlan> paused =
           plan.pause().isEmpty() || !plan.obstacles().isEmpty()
               ? Optional.empty()
@@ -192,6 +189,7 @@ record UndoDialog(
         start,
         span.end(),
         TimeConverter.timeOfDay(times.typedFrom()),
+        span.accident().versions(),
         leftovers,
         options.folders(context()));
   }

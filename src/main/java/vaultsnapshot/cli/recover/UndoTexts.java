@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.undo.Verdict;
 import vaultsnapshot.recovery.undo.plan.PlannedWrite;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
@@ -33,11 +34,13 @@ import vaultsnapshot.recovery.undo.plan.UndoPlan;
  * @param from the time of the first snapshot
  * @param to that of the second
  * @param askedFrom the start time, if the user has typed one
+ * @param versions that of the server, or those of both snapshots if they differ
  */
 record UndoTexts(
     Instant from,
     Instant to,
     Optional<Instant> askedFrom,
+    List<ServerVersion> versions,
     LeftoverTexts leftovers,
     FolderCounts folders) {
 
@@ -136,6 +139,11 @@ record UndoTexts(
             ? ""
             : "Only the namespace %s is undone, because VAULT_NAMESPACE selects it.\n"
                 .formatted(Printable.line(leftovers.namespace()));
+    String upgrade =
+        versions.size() == 1
+            ? ""
+            : "The server went from %s to %s in this time. What an upgrade is known to change stays. If the plan has other changes that nobody made, add --exclude.\n"
+                .formatted(versions.getFirst(), versions.getLast());
     String older =
         askedFrom
             .filter(from::isBefore)
@@ -143,8 +151,8 @@ record UndoTexts(
                 " The first snapshot is older than your start time, %s, so the changes in between go back too."
                     .formatted(asked))
             .orElse("");
-    return "Undoing the changes between %s and %s.%s What was written and destroyed between two snapshots is in neither, and can't come back.\n%s"
-        .formatted(from, to, older, scope);
+    return "Undoing the changes between %s and %s.%s What was written and destroyed between two snapshots is in neither, and can't come back.\n%s%s"
+        .formatted(from, to, older, scope, upgrade);
   }
 
   private void add(Leftover leftover, Section section) {

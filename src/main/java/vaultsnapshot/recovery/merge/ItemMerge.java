@@ -73,7 +73,10 @@ final class ItemMerge {
     return states.inEngine(
         engine.get(),
         item,
-        present -> revertEdit(item, present, withoutLaterLosses(stored, to.get()), to.get()));
+        present ->
+            stored.source().isTransitKey()
+                ? revertEditOfKey(item, present, stored, to.get())
+                : revertEdit(item, present, withoutLaterLosses(stored, to.get()), to.get()));
   }
 
   private boolean isChosen(StoredItem stored) {
@@ -116,6 +119,29 @@ final class ItemMerge {
 
   private static Set<String> serialsIn(JsonObject revocationList) {
     return Json.objectOrEmpty(revocationList, "serials").keySet();
+  }
+
+  /** Nothing proves that trimmed versions belong to the present key, so they never join it. */
+  private Merge revertEditOfKey(ItemRef item, Engine engine, StoredItem old, StoredItem to) {
+    long oldest =
+        states
+            .now
+            .item(old.id())
+            .filter(old::isSameItemAs)
+            .map(TransitVersions::oldestStored)
+            .orElse(1L);
+    boolean isWholeKeyWanted =
+        choice.wantsOldCredentials(item) && !old.credentialsLostIn(to).isEmpty();
+    if (isWholeKeyWanted || !TransitVersions.hasLostAny(old, to, oldest)) {
+      return revertEdit(item, engine, old, to);
+    }
+    Merge settings = revertEdit(item, engine, TransitVersions.usableFrom(oldest, old), to);
+    List<Leftover> others =
+        settings.leftovers().stream()
+            .filter(each -> each.reason() != Reason.KEPT_CREDENTIALS)
+            .toList();
+    return new Merge(settings.wanted(), others)
+        .noting(item, Reason.TRIMMED, List.of(Long.toString(oldest)));
   }
 
   /** Merges an item that the accident has edited. */

@@ -56,7 +56,7 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
     return new Merge(wanted, List.copyOf(rest));
   }
 
-  static Merge join(Stream<Merge> parts) {
+  public static Merge join(Stream<Merge> parts) {
     List<Wanted> wanted = new ArrayList<>();
     List<Leftover> leftovers = new ArrayList<>();
     parts.forEachOrdered(part -> {

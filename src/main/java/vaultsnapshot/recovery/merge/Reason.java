@@ -28,6 +28,8 @@ public enum Reason {
    * number.
    */
   DESTROYED_LATER(Kind.CONFLICT),
+  /** A transit key has lost old versions for good. The detail is its oldest one now. */
+  TRIMMED(Kind.CONFLICT),
   /** The detail is the path of what has its old name or path now. */
   NAME_TAKEN(Kind.CONFLICT),
   /** The detail is the path of the entity or group that has an alias in its alias's place. */
@@ -66,8 +68,12 @@ public enum Reason {
   LINKED_TO_COPY(Kind.NOTE),
   /** It is a KV secret that was deleted before the first snapshot. */
   ALREADY_DELETED(Kind.NOTE),
+  /** It is a KV secret whose time of deletion was set before the first snapshot. */
+  EXPIRED(Kind.NOTE),
   /** The details are the numbers of a KV secret's older versions. */
-  DESTROYED_VERSIONS(Kind.NOTE);
+  DESTROYED_VERSIONS(Kind.NOTE),
+  /** The details are the numbers of the versions that a lower {@code max_versions} has removed. */
+  REMOVED_VERSIONS(Kind.NOTE);
 
   /** What follows from a reason. */
   public enum Kind {

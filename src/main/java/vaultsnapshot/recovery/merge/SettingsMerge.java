@@ -14,6 +14,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.Upgrades;
 
 /**
  * Merges the settings of engines, of KV v2 and of autopilot. It also names the records that can't
@@ -45,8 +46,8 @@ final class SettingsMerge {
       return Merge.NOTHING; // They come back with the engine.
     }
     Fields rules = ItemTable.TUNING.fields();
-    JsonObject from = rules.flatten(old.engine().mount().description());
-    JsonObject to = rules.flatten(after.get().engine().mount().description());
+    JsonObject from = tuningOf(old.engine());
+    JsonObject to = tuningOf(after.get().engine());
     ItemRef item =
         ItemRef.of("tuning " + old.uuid(), old.engine().tuningPath())
             .alsoAt(after.get().engine().tuningPath())
@@ -59,7 +60,7 @@ final class SettingsMerge {
     if (present.isEmpty()) {
       return Merge.leaving(item, Reason.ENGINE_DISABLED, old.path().text());
     }
-    JsonObject now = rules.flatten(present.get().mount().description());
+    JsonObject now = tuningOf(present.get());
     // No version of KV goes back, and an upgrade mustn't keep the other settings from doing so.
     Fields.copy(List.of(KV_VERSION), now, from);
     Fields.copy(List.of(KV_VERSION), now, to);
@@ -67,6 +68,10 @@ final class SettingsMerge {
     return old.engine().mount().kind().equals(after.get().engine().mount().kind())
         ? merge
         : Merge.join(Stream.of(merge, Merge.leaving(item, Reason.KV_UPGRADED)));
+  }
+
+  private static JsonObject tuningOf(Engine engine) {
+    return ItemTable.TUNING.fields().flatten(Upgrades.withOwnHeader(engine.mount().description()));
   }
 
   private Merge mergePart(ItemPart stored) {

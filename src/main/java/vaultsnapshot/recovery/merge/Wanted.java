@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.merge;
 
 import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -24,6 +26,7 @@ public sealed interface Wanted {
       case Item write -> write.engine().namespace();
       case KvSecret write -> write.engine().namespace();
       case EntityOrGroup write -> write.engine().engine().namespace();
+      case FollowUp write -> write.engine().namespace();
       case Quota _ -> "";
     };
   }
@@ -123,4 +126,24 @@ public sealed interface Wanted {
       return new IdentityChange(shownPath, engine.folder(), item.id(), expected, wanted);
     }
   }
+
+  /** A request that takes back what the accident has done beyond an item's own records. */
+  sealed interface FollowUp extends Wanted {
+    /** Returns the item's engine as it is now. */
+    Engine engine();
+  }
+
+  /** A CA that is back gets a revocation list. */
+  record RevocationList(ItemRef item, Engine engine) implements FollowUp {}
+
+  /** A static role that is back gets a password that the other system accepts. */
+  record NewPassword(ItemRef item, Engine engine, String role) implements FollowUp {}
+
+  /**
+   * Versions of a KV secret lose the time of deletion that the accident's setting gave them.
+   *
+   * @param ends those times by the numbers of the versions
+   */
+  record KeptVersions(ItemRef item, Engine engine, String secret, Map<Long, Instant> ends)
+      implements FollowUp {}
 }

@@ -11,7 +11,13 @@ import java.util.Optional;
  */
 public final class TestedVersions {
   static final List<ServerVersion> ALL =
-      List.of(vault("1.15"), vault("1.19"), vault("1.21"), vault("2.0"), openBao("2.7"));
+      List.of(
+          vault("1.15"),
+          vault("1.19"),
+          vault("1.21"),
+          vault("2.0"),
+          openBao("2.6"),
+          openBao("2.7"));
 
   private TestedVersions() {}
 

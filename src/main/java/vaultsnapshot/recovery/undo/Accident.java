@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -23,22 +22,21 @@ import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.ThreeStates;
-import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
-import vaultsnapshot.recovery.write.api.LiveEngines;
-import vaultsnapshot.recovery.write.api.StoredIssuers;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
@@ -51,6 +49,7 @@ public final class Accident {
   private final Scope scope;
   private final List<ChangedItem> changes;
   private final TouchedItems touched;
+  private final List<ServerVersion> versions;
   private final ClusterState before;
   private final ClusterState after;
 
@@ -70,7 +69,8 @@ public final class Accident {
     this.names = new RecordNames(from);
     this.scope = new Scope(FullPath.prefixOf(namespace), "");
     requireSameCluster(to);
-    SnapshotDiff diff = SnapshotDiff.between(from, to, scope);
+    this.versions = Stream.of(ServerVersion.of(from), ServerVersion.of(to)).distinct().toList();
+    SnapshotDiff diff = SnapshotDiff.withExpiries(from, to, scope);
     this.changes = diff.items();
     this.touched = new TouchedItems(first, names);
     // A snapshot from a pause has that pause's quotas.
@@ -81,7 +81,8 @@ public final class Accident {
       // An added entity or group can have taken the place of an old one.
       boolean isIdentity = item.source().type().form() == RecordType.Form.IDENTITIES;
       if ((item.change().kind() != Change.Kind.ADDED || isIdentity)
-          && item.change().subject() != Change.Subject.LOCKED_NAMESPACE) {
+          && item.change().subject() != Change.Subject.LOCKED_NAMESPACE
+          && item.change().subject() != Change.Subject.EXPIRED_SECRET) {
         touched.add(item.source(), item.ids());
       }
     }
@@ -101,6 +102,11 @@ public final class Accident {
   /** Returns the snapshot before the accident. */
   public Engines first() {
     return first;
+  }
+
+  /** Returns the server's version, or both if it was upgraded between the snapshots. */
+  public List<ServerVersion> versions() {
+    return versions;
   }
 
   /** Returns what {@code diff} shows for the two snapshots. */
@@ -179,33 +185,40 @@ public final class Accident {
   }
 
   /**
-   * Returns what no merge can see, and no write can change: namespaces with their own keys, and the
-   * revocation of a deleted CA by the CA above it.
+   * Returns what is left to do, for the plan and for the verdict. It depends only on the snapshots
+   * and on the cluster's state, so that a second run finishes what a first one has begun.
    */
-  public List<Leftover> findLastingDamage(PresentCluster cluster, Choice choice)
+  public Merge merge(ThreeStates states, PresentCluster cluster, Choice choice)
       throws IOException, InterruptedException {
-    List<Leftover> damage = new ArrayList<>();
-    BiPredicate<Engine, ItemRef> isChosenAndDeleted =
-        (engine, issuer) ->
-            after.engine(engine.uuid()).isEmpty()
-                ? choice.wantsWith(engine.path(), issuer)
-                : choice.wants(issuer)
-                    && before.items().containsKey(issuer.id())
-                    && !after.items().containsKey(issuer.id());
-    StoredIssuers.findRevoked(
-            first, first.all(), isChosenAndDeleted, new LiveEngines(cluster.session().data("")))
-        .keySet()
-        .forEach(issuer -> damage.add(new Leftover(issuer, Reason.REVOKED, List.of())));
+    Merge records = Merge.of(states, choice);
+    ReturnedItems returned = new ReturnedItems(first, names, states, cluster, choice);
+    return Merge.join(
+            Stream.of(
+                records,
+                returned.findFollowUps(),
+                new LimitedVersions(first, states, cluster.engines(), choice, records).find()))
+        .plus(returned.findRevokedCas())
+        .plus(findUnwritten(choice));
+  }
+
+  /** Returns the changes that no merge sees: expiries, and namespaces with their own keys. */
+  private List<Leftover> findUnwritten(Choice choice) {
+    List<Leftover> found = new ArrayList<>();
     for (ChangedItem item : changes) {
       if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
         FullPath path = new FullPath(item.source().enginePath());
         ItemRef namespace = ItemRef.of(path.text(), path);
         if (choice.wants(namespace) || (choice.wantsPartOf(path) && !choice.excludes(namespace))) {
-          damage.add(new Leftover(namespace, Reason.OWN_KEYS, List.of()));
+          found.add(new Leftover(namespace, Reason.OWN_KEYS, List.of()));
+        }
+      } else if (item.change().subject() == Change.Subject.EXPIRED_SECRET) {
+        ItemRef secret = ItemRef.of("", new FullPath(item.paths().iterator().next()));
+        if (choice.wants(secret)) {
+          found.add(new Leftover(secret, Reason.EXPIRED, List.of()));
         }
       }
     }
-    return damage;
+    return found;
   }
 
   /** Returns the paths of the chosen items that the accident has added, and that stay. */

@@ -19,9 +19,7 @@ public record Verdict(Merge merge, SnapshotDiff since) {
   /** Judges by a snapshot that was taken after the writing. */
   public static Verdict of(Accident accident, Choice choice, PresentCluster afterwards)
       throws IOException, InterruptedException {
-    Merge merge =
-        Merge.of(accident.with(afterwards), choice)
-            .plus(accident.findLastingDamage(afterwards, choice));
+    Merge merge = accident.merge(accident.with(afterwards), afterwards, choice);
     return new Verdict(merge, accident.changesUntil(afterwards.snapshot()));
   }
 

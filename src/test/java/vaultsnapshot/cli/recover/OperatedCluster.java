@@ -10,6 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.CommandLineProcess.Result;
@@ -134,6 +137,20 @@ final class OperatedCluster implements AutoCloseable {
         .equals(Optional.of(200));
   }
 
+  /** Returns the snapshots before and after an accident. */
+  String[] around(Runnable accident) {
+    String from = snapshot();
+    accident.run();
+    return new String[] {from, snapshot()};
+  }
+
+  /** Runs the first command that an output shows for reading or recovering something. */
+  Result follow(String output) {
+    Matcher command = Pattern.compile("run: vault-snapshot ((?:recover|kv) .*)").matcher(output);
+    assertThat(command.find()).as(output).isTrue();
+    return run(new TestCommandLine(variables), List.of("yes"), command.group(1).split(" "));
+  }
+
   /** Returns the name of a file with a new snapshot. */
   String snapshot() {
     return admin().snapshot(folder.resolve(++snapshots + ".snap")).toString();
@@ -181,10 +198,24 @@ final class OperatedCluster implements AutoCloseable {
 
   /** Runs {@code undo}. Standard input has the keys once, and nothing else. */
   Result undo(String... arguments) {
-    return run(
-        new TestCommandLine(variables),
-        List.of(),
-        join(List.of("undo", "--confirm", "127.0.0.1"), arguments));
+    return undo(new TestCommandLine(variables), arguments);
+  }
+
+  /** Runs {@code undo}, and presses Ctrl-C at the first output that matches. */
+  Result undoUntil(Predicate<String> output, String... arguments) {
+    TestCommandLine cli = new TestCommandLine(variables);
+    AtomicBoolean isPressed = new AtomicBoolean();
+    cli.when(
+        text -> output.test(text) && !isPressed.getAndSet(true), Thread.currentThread()::interrupt);
+    try {
+      return undo(cli, arguments);
+    } finally {
+      Thread.interrupted();
+    }
+  }
+
+  Result undo(TestCommandLine cli, String... arguments) {
+    return run(cli, List.of(), join(List.of("undo", "--confirm", "127.0.0.1"), arguments));
   }
 
   TestCommandLine withToken(String token) {

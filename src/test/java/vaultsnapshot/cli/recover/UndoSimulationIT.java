@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.support.simulation.Clients;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Gains;
 import vaultsnapshot.support.simulation.Judge;
@@ -30,6 +34,23 @@ final class UndoSimulationIT {
 
   @AutoClose private static OperatedCluster vault;
 
+  private long seed;
+  private RandomWork work;
+  private Clients clients;
+
+  /** How an incident goes. The seeds take them in turn. */
+  private enum Course {
+    ONE_RUN,
+    PART_FIRST,
+    TOO_OLD_FIRST,
+    TWO_ACCIDENTS,
+    INTERRUPTED
+  }
+
+  private record Moment(Map<String, Thing> view, String snapshot) {}
+
+  private record Accident(Moment from, Moment to) {}
+
   @BeforeAll
   static void start() {
     vault = new OperatedCluster(1);
@@ -37,41 +58,110 @@ final class UndoSimulationIT {
 
   static LongStream seeds() {
     long first = Long.getLong("seed", 8);
-    return LongStream.range(first, first + Integer.getInteger("rounds", 3));
+    return LongStream.range(first, first + Integer.getInteger("rounds", 5));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void laterWorkStaysAndTheAccidentIsGoneOrNamed(long seed) {
-    RandomWork work = new RandomWork(vault.admin(), seed);
+    this.seed = seed;
+    work = new RandomWork(vault.admin(), seed);
+    clients = new Clients(vault.admin());
     work.build();
-    Map<String, Thing> from = ClusterView.read(vault.admin());
-    List<String> arguments = new ArrayList<>(List.of(vault.snapshot()));
+    Course course = Course.values()[(int) (seed % Course.values().length)];
+    work.note(course.name());
+    switch (course) {
+      case ONE_RUN -> undo(accident(), work.pick(List.of("", "--path", "--exclude")));
+      case PART_FIRST -> {
+        Accident accident = accident();
+        undo(accident, "--path");
+        work.play(0, 4);
+        undo(accident, "");
+      }
+      case TOO_OLD_FIRST -> {
+        Moment tooOld = now();
+        work.play(2, 6);
+        Accident accident = accident();
+        undo(new Accident(tooOld, accident.to()), "");
+        undo(accident, "");
+      }
+      case TWO_ACCIDENTS -> {
+        List<Accident> both = List.of(accident(), accident());
+        work.pick(List.of(both, both.reversed())).forEach(accident -> undo(accident, ""));
+      }
+      case INTERRUPTED -> undoInTwoParts(accident());
+    }
+  }
+
+  private Moment now() {
+    Map<String, Thing> view = ClusterView.read(vault.admin());
+    clients.encrypt(view);
+    return new Moment(view, vault.snapshot());
+  }
+
+  /** Plays an accident, and the work after it. */
+  private Accident accident() {
+    Moment from = now();
     work.note("the accident");
+    if (work.pick(List.of(true, false)) && vault.has("secret/config")) {
+      work.note("secret/ gets delete_version_after");
+      clients.shortenLifetime("secret/");
+    }
     work.play(4, 12);
-    Map<String, Thing> to = ClusterView.read(vault.admin());
-    arguments.add(vault.snapshot());
+    Moment to = now();
     work.note("later work");
     work.play(0, 8);
+    return new Accident(from, to);
+  }
 
-    String option = work.pick(List.of("", "", "", "--path", "--exclude"));
-    String typed = option.isEmpty() ? "" : pickPath(work, from, to);
-    if (!typed.isEmpty()) {
-      arguments.addAll(List.of(option, typed));
-    }
-    work.note("undo " + option + " " + typed);
+  private void undo(Accident accident, String option) {
+    String typed =
+        option.isEmpty() ? "" : pickPath(work, accident.from().view(), accident.to().view());
+    judge(accident, typed.isEmpty() ? "" : option, typed, _ -> "");
+  }
+
+  /** Presses Ctrl-C at one of the first lines. Both runs together must do the work of one. */
+  private void undoInTwoParts(Accident accident) {
+    judge(
+        accident,
+        "",
+        "",
+        arguments -> {
+          AtomicInteger lines = new AtomicInteger(work.pick(List.of(1, 2, 3, 4, 5, 6)));
+          work.note("Ctrl-C at output " + lines);
+          Result first = vault.undoUntil(_ -> lines.decrementAndGet() == 0, arguments);
+          work.note(first.out() + first.err());
+          return first.out();
+        });
+  }
+
+  /**
+   * Runs {@code undo} twice, and checks both runs.
+   *
+   * @param before gets the arguments, and returns the plan of an unfinished run
+   */
+  private void judge(
+      Accident accident, String option, String typed, Function<String[], String> before) {
+    Map<String, Thing> from = accident.from().view();
+    Map<String, Thing> to = accident.to().view();
+    String[] arguments =
+        Stream.of(accident.from().snapshot(), accident.to().snapshot(), option, typed)
+            .filter(word -> !word.isEmpty())
+            .toArray(String[]::new);
+    work.note("undo " + String.join(" ", arguments));
     Map<String, Thing> now = ClusterView.read(vault.admin());
     Gains gains = new Gains(vault.admin(), now, work.secretIds());
-    Result first = vault.undo(arguments.toArray(String[]::new));
+    String earlierPlan = before.apply(arguments);
+    Result first = vault.undo(arguments);
     List<MatchResult> advice = ADVICE.matcher(first.err()).results().toList();
     if (!advice.isEmpty()) {
-      assertThat(ClusterView.read(vault.admin())).as(story(seed, work, first)).isEqualTo(now);
+      assertThat(ClusterView.read(vault.admin())).as(story(first)).isEqualTo(now);
       work.note("the operator makes room, as the plan says");
       advice.forEach(
           step -> work.disable((step.group(1).equals("auth") ? "auth/" : "") + step.group(2)));
       now = ClusterView.read(vault.admin());
       gains = new Gains(vault.admin(), now, work.secretIds());
-      first = vault.undo(arguments.toArray(String[]::new));
+      first = vault.undo(arguments);
     }
     Map<String, Thing> after = ClusterView.read(vault.admin());
     Judge judge =
@@ -82,20 +172,20 @@ final class UndoSimulationIT {
             after,
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
-    assertThat(judge.withCopies().findFaults(first.exitCode(), first.out() + first.err()))
-        .as(story(seed, work, first))
-        .isEmpty();
+    List<String> faults =
+        new ArrayList<>(judge.withCopies().findFaults(first.exitCode(), first.out() + first.err()));
+    faults.addAll(gains.findFaults(earlierPlan + first.out(), List.of(from, to, now), after));
+    faults.addAll(clients.findFaults(after));
+    faults.addAll(option.equals("--exclude") ? List.of() : clients.findDoomedVersions(after));
+    assertThat(faults).as(story(first)).isEmpty();
 
-    assertThat(gains.findFaults(first.out(), List.of(from, to, now), after))
-        .as(story(seed, work, first))
-        .isEmpty();
-
-    Result second = vault.undo(arguments.toArray(String[]::new));
-    String story = story(seed, work, first) + "\n# the second run\n" + second.out() + second.err();
+    Result second = vault.undo(arguments);
+    String story = story(first) + "\n# the second run\n" + second.out() + second.err();
     assertThat(second.exitCode()).as(story).isEqualTo(first.exitCode());
     assertThat(second.out().contains("Pausing") || !ClusterView.read(vault.admin()).equals(after))
         .as(story + "changes something")
         .isFalse();
+    work.note(first.out() + first.err());
     System.out.printf(
         "Seed %d: exit code %d%s%n",
         seed, first.exitCode(), first.out().contains("Pausing") ? ", with a pause" : "");
@@ -116,7 +206,7 @@ final class UndoSimulationIT {
     return work.pick(List.of(path, path, path.replaceFirst("(?<=/)[^/]+$", "")));
   }
 
-  private static String story(long seed, RandomWork work, Result result) {
+  private String story(Result result) {
     return work.story("UndoSimulationIT", seed) + result.out() + result.err();
   }
 }

@@ -92,6 +92,12 @@ final class ItemMergeTest {
       textBlock =
           """
           # from                           | to                               | now                                                       | options           | result
+          # Trimmed versions can't join the key again. The other settings go back.
+          item T policy/k min_decryption_version=1 | item T policy/k min_decryption_version=3 min_available_version=2 | = | '' | write t/keys/k min_available_version=2 min_decryption_version=2 min_encryption_version=2; TRIMMED t/keys/k (2)
+          item T policy/k min_decryption_version=1 | item T policy/k min_decryption_version=2 | item T policy/k min_decryption_version=2 min_encryption_version=2 min_available_version=2 | '' | TRIMMED t/keys/k (2)
+          item T policy/k min_decryption_version=2 min_encryption_version=2 | item T policy/k min_decryption_version=2 min_encryption_version=2 min_available_version=2 | = | '' | TRIMMED t/keys/k (2)
+          item T policy/k min_decryption_version=1 | item T policy/k min_decryption_version=2 min_available_version=2 | = | old-credentials:t | write t/keys/k min_decryption_version=1 with old credentials
+          item T policy/k min_decryption_version=1 | item T policy/k min_decryption_version=2 | = | '' | write t/keys/k min_decryption_version=1
           item T policy/k latest_version=1 | item T policy/k latest_version=2 | =                                                         | ''                | KEPT_CREDENTIALS t/keys/k (latest_version)
           item T policy/k latest_version=1 | item T policy/k latest_version=2 | item T policy/k latest_version=2 min_decryption_version=2 | old-credentials:t | write t/keys/k latest_version=1 with old credentials
           """)

@@ -135,6 +135,7 @@ final class SampleMerge {
               write.waitsForMove() ? "after a move" : "");
       case Wanted.Move write ->
           "move " + write.expected().fullPath() + " to " + write.original().fullPath();
+      case Wanted.FollowUp _ -> throw new AssertionError("The merge of records has none");
       case Wanted.Settings write -> join("set " + path, changes(write));
       case Wanted.Quota write ->
           join(

@@ -22,7 +22,7 @@ final class TestedVersionsTest {
   @Test
   void listHasTheServersAndRecordingsOfTheTests() throws IOException {
     Set<String> used = new HashSet<>();
-    for (String name : List.of("openbao.txt", "vault.txt", "old-vault.txt")) {
+    for (String name : List.of("openbao.txt", "vault.txt", "old-vault.txt", "old-openbao.txt")) {
       used.add(minor(Files.readAllLines(Path.of("tools/requirements", name)).getFirst()));
     }
     try (Stream<Path> files = Files.walk(Path.of("src/test/resources"))) {

@@ -40,6 +40,14 @@ public final class InstalledTools {
     return pathOf("old-vault", "bin/vault");
   }
 
+  /** Returns OpenBao 2.6.1, and skips the test without it. */
+  static Path oldOpenBao() {
+    assumeTrue(
+        Files.isExecutable(pathOf("old-openbao", "bao")),
+        "Needs OpenBao 2.6.1. Install it with: tools/install old-openbao");
+    return pathOf("old-openbao", "bao");
+  }
+
   /** Returns the folder with OpenTofu and its provider for Vault, and skips the test without it. */
   static Path openTofu() {
     assumeTrue(

@@ -32,6 +32,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final int KEY_THRESHOLD = 2;
   private static final Duration VOTERS_LIMIT = Duration.ofSeconds(90);
 
+  private final Product product;
   private final Path program;
   private final LocalCa ca;
   private final WorkFolder folder;
@@ -39,7 +40,13 @@ public final class LocalCluster implements AutoCloseable {
   private final ClusterKeys keys;
 
   private LocalCluster(
-      Path program, LocalCa ca, WorkFolder folder, List<LocalNode> nodes, ClusterKeys keys) {
+      Product product,
+      Path program,
+      LocalCa ca,
+      WorkFolder folder,
+      List<LocalNode> nodes,
+      ClusterKeys keys) {
+    this.product = product;
     this.program = program;
     this.ca = ca;
     this.folder = folder;
@@ -65,12 +72,17 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts one node of OpenBao with a static key. Unlike Vault, it needs no recovery keys. */
   public static LocalCluster startWithoutRecoveryKeys(String key) {
-    return start(Product.OPENBAO.program(), 1, _ -> {}, false, key);
+    return start(Product.OPENBAO, Product.OPENBAO.program(), 1, _ -> {}, false, key);
   }
 
   /** Starts one node of Vault 1.19.0, with changes to its configuration. */
   public static LocalCluster startOldVault(Consumer<JsonObject> changes, String... keys) {
-    return start(InstalledTools.oldVault(), 1, changes, true, keys);
+    return start(Product.VAULT, Product.VAULT.oldProgram(), 1, changes, true, keys);
+  }
+
+  /** Starts one node of the chosen product's oldest server. */
+  public static LocalCluster startOld() {
+    return start(Product.chosen(), Product.chosen().oldProgram(), 1, _ -> {}, true);
   }
 
   /** Starts a cluster whose nodes all report this address as their own ({@code api_addr}). */
@@ -90,11 +102,16 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts a cluster of this product, with changes to the configuration of each node. */
   public static LocalCluster start(
       Product product, int count, Consumer<JsonObject> changes, String... keys) {
-    return start(product.program(), count, changes, true, keys);
+    return start(product, product.program(), count, changes, true, keys);
   }
 
   private static LocalCluster start(
-      Path program, int count, Consumer<JsonObject> changes, boolean withShares, String... keys) {
+      Product product,
+      Path program,
+      int count,
+      Consumer<JsonObject> changes,
+      boolean withShares,
+      String... keys) {
     WorkFolder folder = WorkFolder.forCluster();
     LocalCa ca = new LocalCa();
     List<LocalNode> nodes = new ArrayList<>();
@@ -103,6 +120,7 @@ public final class LocalCluster implements AutoCloseable {
       for (int i = 0; i < count; i++) {
         nodes.add(
             new LocalNode(
+                product,
                 program,
                 "node" + (i + 1),
                 folder,
@@ -113,7 +131,7 @@ public final class LocalCluster implements AutoCloseable {
                 keys));
       }
       ClusterKeys unsealKeys = initialize(nodes.getFirst(), keys.length > 0, withShares);
-      LocalCluster cluster = new LocalCluster(program, ca, folder, nodes, unsealKeys);
+      LocalCluster cluster = new LocalCluster(product, program, ca, folder, nodes, unsealKeys);
       nodes.stream().skip(1).forEach(node -> cluster.join(node, nodes.getFirst()));
       cluster.awaitVoters(count);
       return cluster;
@@ -197,6 +215,7 @@ public final class LocalCluster implements AutoCloseable {
     String id = "node" + (nodes.size() + 1);
     LocalNode node =
         new LocalNode(
+            product,
             program,
             id,
             folder,

@@ -19,7 +19,7 @@ import okhttp3.tls.HeldCertificate;
 public final class LocalNode {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
 
-  private final Path program;
+  private final Product product;
   private final String id;
   private final WorkFolder clusterFolder;
   private final Path folder;
@@ -31,9 +31,11 @@ public final class LocalNode {
   /** With more memory, the server spends less time on collecting garbage. */
   private final Map<String, String> variables = new HashMap<>(Map.of("GOGC", "400"));
 
+  private Path program;
   private Optional<LocalProcess> process = Optional.empty();
 
   LocalNode(
+      Product product,
       Path program,
       String id,
       WorkFolder clusterFolder,
@@ -42,6 +44,7 @@ public final class LocalNode {
       LocalCa ca,
       Consumer<JsonObject> changes,
       String... keys) {
+    this.product = product;
     this.program = program;
     this.id = id;
     this.clusterFolder = clusterFolder;
@@ -106,6 +109,11 @@ public final class LocalNode {
     process = Optional.of(LocalProcess.start(id, clusterFolder, command, variables));
     process()
         .awaitReady(READY_LIMIT, () -> api.statusOf("sys/seal-status").equals(Optional.of(200)));
+  }
+
+  /** Makes the next start one of the product's newest server. */
+  public void upgrade() {
+    program = product.program();
   }
 
   /** Kills the server with SIGKILL. Its data remains. */
@@ -206,7 +214,7 @@ public final class LocalNode {
   }
 
   private boolean isVault() {
-    return program.endsWith("vault");
+    return product == Product.VAULT;
   }
 
   /** Vault Community has no static seal, and OpenBao needs a plugin for AWS KMS. */

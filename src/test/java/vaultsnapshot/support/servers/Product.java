@@ -13,8 +13,17 @@ public enum Product {
     return valueOf(System.getProperty("product", "openbao").toUpperCase(Locale.ROOT));
   }
 
-  /** Returns the server's program. */
+  /** Returns the server's program. The system property {@code server} replaces the chosen one's. */
   public Path program() {
+    String other = System.getProperty("server", "");
+    if (this == chosen() && !other.isEmpty()) {
+      return Path.of(other).toAbsolutePath();
+    }
     return this == VAULT ? InstalledTools.vault() : InstalledTools.openBao();
+  }
+
+  /** Returns the oldest server that {@code tools/install} has. */
+  Path oldProgram() {
+    return this == VAULT ? InstalledTools.oldVault() : InstalledTools.oldOpenBao();
   }
 }

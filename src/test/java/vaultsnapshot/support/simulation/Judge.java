@@ -88,8 +88,9 @@ public record Judge(
     }
     Set<String> leftPaths = left.stream().flatMap(this::pathsOf).collect(Collectors.toSet());
     named.stream()
-        // The judge doesn't read the keys of CAs and which ones are the default.
-        .filter(each -> !leftPaths.contains(each) && !each.matches(".*/config/(issuers|keys)"))
+        // The judge doesn't read the keys of CAs, which ones are the default, and KV's settings.
+        .filter(each ->
+            !leftPaths.contains(each) && !each.matches(".*/config/(issuers|keys)|secret/config"))
         .forEach(each -> faults.add("named without a reason: " + each));
     if (exitCode != (named.isEmpty() ? 0 : 3)) {
       faults.add("exit code %d, and these are named: %s".formatted(exitCode, named));

@@ -62,6 +62,8 @@ public record Change(
   /** What the path names. */
   public enum Subject {
     ITEM,
+    /** A KV secret whose time of deletion lies between the snapshots. Nobody has written it. */
+    EXPIRED_SECRET,
     /** A whole secrets engine. */
     ENGINE,
     LOGIN_METHOD,

@@ -11,12 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /** Reads two snapshots side by side, and decides what each differing record is. */
@@ -27,6 +29,8 @@ final class Comparison {
   private final Side before;
   private final Side after;
   private final Scope scope;
+  private final boolean findsExpiries;
+  private final List<ChangedItem> expired = new ArrayList<>();
   private final Map<String, Long> noise = new TreeMap<>();
   private final ChangedItems items;
   private final Map<String, Long> lockedNamespaces = new HashMap<>();
@@ -36,7 +40,8 @@ final class Comparison {
   private boolean rekeyed;
   private boolean paused;
 
-  Comparison(Side before, Side after, Scope scope) {
+  Comparison(Side before, Side after, Scope scope, boolean findsExpiries) {
+    this.findsExpiries = findsExpiries;
     this.before = before;
     this.after = after;
     this.scope = scope;
@@ -56,6 +61,8 @@ final class Comparison {
       rememberSalt(side);
       if (!equal) {
         compare(side, order == 0);
+      } else if (findsExpiries && side.reader.key().contains("/metadata/")) {
+        addIfExpired(side.name());
       }
       side.advance();
       if (order == 0) {
@@ -70,6 +77,22 @@ final class Comparison {
     String key = side.reader.key();
     if (key.endsWith("/salt") && side.name().type().form() == Form.ENGINE_KEY) {
       items.salts.put(key, new String(side.content(), UTF_8));
+    }
+  }
+
+  /** Vault writes nothing when a secret expires, so its record is the same in both snapshots. */
+  private void addIfExpired(RecordName name) throws IOException {
+    if (name.type().form() != Form.KV_METADATA || !scope.touches(name.enginePath())) {
+      return;
+    }
+    KvMetadata secret = KvMetadata.read(name.key(), before.content());
+    boolean isDeleted = secret.isDeleted(after.takenAt);
+    String path = name.enginePath() + secret.name();
+    if (isDeleted != secret.isDeleted(before.takenAt) && scope.contains(path)) {
+      Change.Kind kind = isDeleted ? Change.Kind.DELETED : Change.Kind.ADDED;
+      Change change = Change.of(kind, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
+      expired.add(
+          new ChangedItem(change, name, Set.of(name.folder() + secret.name()), Set.of(path)));
     }
   }
 
@@ -151,7 +174,7 @@ final class Comparison {
   }
 
   private SnapshotDiff result() throws IOException {
-    List<ChangedItem> changes = new ArrayList<>();
+    List<ChangedItem> changes = new ArrayList<>(expired);
     long outside = items.describe(scope, changes::add);
     for (Map.Entry<String, Long> locked : lockedNamespaces.entrySet()) {
       if (scope.touches(locked.getKey())) {

@@ -32,12 +32,23 @@ public record SnapshotDiff(
     boolean paused,
     List<String> coreRecords) {
 
-  /** Compares two snapshots. Memory grows with their differences, not with their size. */
+  /** Compares what was written. Memory grows with the differences, not with the snapshots' size. */
   public static SnapshotDiff between(OpenSnapshot from, OpenSnapshot to, Scope scope)
       throws IOException {
+    return compare(from, to, scope, false);
+  }
+
+  /** Also finds the KV secrets that have expired. For that, it decrypts the metadata of all. */
+  public static SnapshotDiff withExpiries(OpenSnapshot from, OpenSnapshot to, Scope scope)
+      throws IOException {
+    return compare(from, to, scope, true);
+  }
+
+  private static SnapshotDiff compare(
+      OpenSnapshot from, OpenSnapshot to, Scope scope, boolean findsExpiries) throws IOException {
     try (Side before = new Side(from);
         Side after = new Side(to)) {
-      return new Comparison(before, after, scope).run();
+      return new Comparison(before, after, scope, findsExpiries).run();
     }
   }
 

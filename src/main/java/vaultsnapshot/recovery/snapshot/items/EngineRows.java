@@ -140,6 +140,7 @@ final class EngineRows {
             .withCredentials("keys latest_version min_available_version")
             .rotates("archive_version archive_min_version")
             .ignores("backup_info restore_info")
+            .nests("keys")
             .isCreatedAgainIf(Recreation::ofTransitKey)
             .holdsKey(),
         row(Form.COMPANION, "archive/(.+)", "keys/$1"),
@@ -215,10 +216,12 @@ final class EngineRows {
         json("role/(.+)", "roles/$1")
             .shows("db_name")
             .showsDurations("default_ttl max_ttl")
+            .nests("statements")
             .ignores("name"),
         staticRole("static-roles/$1")
             .shows("db_name static_account.rotation_schedule")
             .rotates("static_account.private_key")
+            .nests("statements")
             .ignores("name static_account.schedule"));
   }
 

@@ -26,7 +26,8 @@ import vaultsnapshot.core.text.Json;
  *   <li>It looks at the fields of both sides. A missing field has its default.
  *   <li>Go stores {@code null}, {@code ""}, 0, {@code false}, {@code []} or {@code {}} for a field
  *       that nobody has set, so these are the same.
- *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something.
+ *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. An inner
+ *       object counts as a map unless the rules say that the server has defined its fields.
  * </ul>
  *
  * <p>The rules name fields in a text with blanks. {@code a.b} is the field {@code b} in the object
@@ -50,6 +51,7 @@ public final class Fields {
   private final Set<String> credentials = new LinkedHashSet<>();
   private final Set<String> ignored = new LinkedHashSet<>();
   private final Set<String> maps = new HashSet<>();
+  private final Set<String> nested = new HashSet<>();
   private final Set<String> openedObjects = new HashSet<>();
   private final JsonObject defaults = new JsonObject();
   private final List<Account> accounts = new ArrayList<>();
@@ -101,6 +103,11 @@ public final class Fields {
   /** Says that an object is a map, although the rules name some of its entries. */
   Fields hasMap(String field) {
     return add(maps, field);
+  }
+
+  /** Names the objects that have only the server's own fields, and no map of a user. */
+  Fields nests(String fields) {
+    return add(nested, fields);
   }
 
   /** Gives the values of missing fields, where these aren't empty. */
@@ -244,6 +251,9 @@ public final class Fields {
   }
 
   private boolean isSame(String field, JsonElement one, JsonElement other) {
+    if (nested.contains(field)) {
+      return isSame(Upgrades.withoutUnsetFields(one), Upgrades.withoutUnsetFields(other));
+    }
     if (shown.contains(field) && isList(one) && isList(other)) {
       return Set.copyOf(members(one)).equals(Set.copyOf(members(other)));
     }

@@ -106,6 +106,7 @@ public final class ItemTable {
         noise("token/.*", "tokens"),
         noise("expire/.*", "leases"),
         noise("(counters|billing)/.*", "counters"),
+        noise("policy/(" + String.join("|", Upgrades.OWN_POLICIES) + ")", BOOKKEEPING),
         json("policy/(.+)", "policies/acl/$1").ignores("Version DataVersion Modified Templated"),
         json("password_policy/(.+)", "policies/password/$1"),
         json(Namespace.WORKFLOWS + "(.+)", "workflows/manage/$1")

@@ -58,6 +58,11 @@ public record RecordName(
     return type.isKey() && name.startsWith("policy/");
   }
 
+  /** Returns whether it has all versions of a transit key. */
+  boolean isTransitArchive() {
+    return type.form() == RecordType.Form.COMPANION && name.startsWith("archive/");
+  }
+
   /** Returns whether it belongs to a login method. */
   public boolean isOfLoginMethod() {
     return folder.matches("(namespaces/[^/]+/)?auth/.+");

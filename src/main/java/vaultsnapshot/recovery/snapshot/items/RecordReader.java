@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.snapshot.items;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
@@ -49,7 +51,8 @@ public final class RecordReader {
       case AUTOPILOT -> List.of(part(Autopilot.settings(json())));
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR ->
           List.of(part(json()));
-      case OPAQUE, COMPANION -> List.of(part(hash()));
+      case OPAQUE -> List.of(part(hash()));
+      case COMPANION -> List.of(part(source.isTransitArchive() ? hashOfSetFields() : hash()));
       case NAMED_JSON -> List.of(named(Json.text(json(), "name").orElse(""), json()));
       case MFA_METHOD -> List.of(part(mfaMethod()));
       case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
@@ -151,7 +154,11 @@ public final class RecordReader {
       String tune = (mount.isLogin() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
       ItemPart tuning =
           new ItemPart(
-              source, ItemTable.TUNING, "tuning " + folder, source.namespace() + tune, entry);
+              source,
+              ItemTable.TUNING,
+              "tuning " + folder,
+              source.namespace() + tune,
+              Upgrades.withOwnHeader(entry));
       tuning.describedEngine = Optional.of(path);
       parts.addAll(List.of(engine, tuning));
     }
@@ -201,5 +208,10 @@ public final class RecordReader {
 
   private JsonObject hash() {
     return Json.of(ItemPart.DATA, Sha256.hex(content));
+  }
+
+  private JsonObject hashOfSetFields() throws IOException {
+    String fields = Upgrades.withoutUnsetFields(json()).toString();
+    return Json.of(ItemPart.DATA, Sha256.hex(fields.getBytes(UTF_8)));
   }
 }

@@ -182,6 +182,11 @@ public final class RecordType {
     return this;
   }
 
+  RecordType nests(String objects) {
+    fields.nests(objects);
+    return this;
+  }
+
   RecordType withDefaults(JsonObject defaults) {
     fields.withDefaults(defaults);
     return this;

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -33,6 +32,9 @@ public final class StoredItem {
 
   /** The decrypted records by their keys. */
   private final Map<String, byte[]> records = new TreeMap<>();
+
+  /** What is compared of the records that change together with the main one, by their keys. */
+  private final Map<String, JsonObject> companions = new HashMap<>();
 
   /** The keys of those records that {@link ItemPart#ownedRecords} names. */
   private final Set<String> ownedKeys = new TreeSet<>();
@@ -89,6 +91,7 @@ public final class StoredItem {
     byte[] content = source().type().fields().unflatten(fields).toString().getBytes(UTF_8);
     StoredItem copy = of(source(), content, first.takenAt());
     records.forEach(copy.records::putIfAbsent);
+    copy.companions.putAll(companions);
     copy.ownedKeys.addAll(ownedKeys);
     copy.secretIds.putAll(secretIds);
     return copy;
@@ -99,6 +102,7 @@ public final class StoredItem {
     StoredItem copy = new StoredItem(first);
     copy.main = main;
     copy.records.putAll(records);
+    copy.companions.putAll(companions);
     copy.ownedKeys.addAll(ownedKeys);
     secretIds.forEach((secretId, own) -> {
       if (keys.contains(secretId.source().key())) {
@@ -123,6 +127,8 @@ public final class StoredItem {
     records.put(part.source().key(), content);
     if (part.isMain()) {
       main = Optional.of(part);
+    } else {
+      companions.put(part.source().key(), part.fields());
     }
   }
 
@@ -249,11 +255,7 @@ public final class StoredItem {
     if (secrets.stream().anyMatch(key -> !spent.contains(key) && !later.records.containsKey(key))) {
       lost.add("secret IDs");
     }
-    boolean companionsDiffer =
-        records.keySet().stream()
-            .filter(key -> !key.equals(source().key()))
-            .filter(key -> !secrets.contains(key) && !ownedKeys.contains(key))
-            .anyMatch(key -> !Arrays.equals(records.get(key), later.records.get(key)));
+    boolean companionsDiffer = !later.companions.entrySet().containsAll(companions.entrySet());
     return lost.isEmpty() && companionsDiffer ? List.of("stored keys") : lost;
   }
 

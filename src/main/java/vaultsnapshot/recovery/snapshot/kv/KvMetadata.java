@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.snapshot.kv;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -157,6 +158,21 @@ public final class KvMetadata {
     return version(currentVersion)
         .filter(newest -> !newest.deletion().equals(Instant.EPOCH))
         .isPresent();
+  }
+
+  /** Returns the times of deletion of the newer versions that were written with this lifetime. */
+  public Map<Long, Instant> endsAfter(Duration lifetime, Instant writtenSince) {
+    Map<Long, Instant> ends = new TreeMap<>();
+    versions.stream()
+        .filter(version -> !version.destroyed() && version.created().isAfter(writtenSince))
+        .filter(version -> version.created().plus(lifetime).equals(version.deletion()))
+        .forEach(version -> ends.put(version.number(), version.deletion()));
+    return ends;
+  }
+
+  /** Returns the first version that {@code max_versions} hasn't removed. */
+  public long oldestVersion() {
+    return versions.stream().mapToLong(Version::number).min().orElse(0);
   }
 
   public List<Long> destroyedVersions() {

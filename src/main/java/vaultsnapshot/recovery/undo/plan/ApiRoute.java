@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.Wanted;
@@ -92,6 +93,21 @@ final class ApiRoute {
         quota,
         quota.expected().isEmpty(),
         followsItsEngine ? List.of("it limits its old engine again") : remarks);
+  }
+
+  static PlannedWrite plan(Wanted.FollowUp followUp) {
+    String remark =
+        switch (followUp) {
+          case Wanted.RevocationList _ -> "build its revocation list, which is missing";
+          case Wanted.NewPassword _ -> "rotate its password, which is still that of the snapshot";
+          case Wanted.KeptVersions kept ->
+              "keep its versions %s, which the accident's delete_version_after deletes"
+                  .formatted(
+                      kept.ends().keySet().stream()
+                          .map(String::valueOf)
+                          .collect(Collectors.joining(", ")));
+        };
+    return PlannedWrite.simple(followUp, false, List.of(remark));
   }
 
   /** Leaves out what a server stores in several ways. */

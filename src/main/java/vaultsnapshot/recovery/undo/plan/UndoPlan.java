@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.undo.plan;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Wanted;
@@ -24,11 +23,6 @@ public record UndoPlan(
     AccessChanges access,
     PauseContent pause,
     Map<String, String> obstacles) {
-
-  public UndoPlan plus(List<Leftover> others) {
-    List<Leftover> all = Stream.concat(leftovers.stream(), others.stream()).toList();
-    return new UndoPlan(writes, all, warnings, access, pause, obstacles);
-  }
 
   /** Returns whether all that was chosen would be undone. */
   public boolean isComplete() {

@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 import vaultsnapshot.recovery.write.Obstacles;
@@ -37,19 +38,18 @@ import vaultsnapshot.recovery.write.references.ReferenceCheck;
 
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
 public final class UndoPlanner {
+  private final Accident accident;
   private final Engines first;
   private final PresentCluster cluster;
   private final ThreeStates states;
   private final Choice choice;
 
-  /**
-   * @param first the snapshot before the accident
-   * @param cluster with the snapshot that is "now" in the three states
-   */
-  public UndoPlanner(Engines first, PresentCluster cluster, ThreeStates states, Choice choice) {
-    this.first = first;
+  public UndoPlanner(Accident accident, PresentCluster cluster, Choice choice)
+      throws IOException, InterruptedException {
+    this.accident = accident;
+    this.first = accident.first();
     this.cluster = cluster;
-    this.states = states;
+    this.states = accident.with(cluster);
     this.choice = choice;
   }
 
@@ -62,7 +62,7 @@ public final class UndoPlanner {
       throws IOException, InterruptedException {
     Set<String> refusedIds =
         refused.stream().map(each -> each.item().id()).collect(Collectors.toSet());
-    Merge merge = Merge.of(states, choice.refusing(refusedIds));
+    Merge merge = accident.merge(states, cluster, choice.refusing(refusedIds));
     List<PlannedWrite> writes = route(merge.wanted(), ids);
     ReferenceCheck.Result references = checkReferences(writes, ids);
     List<Leftover> refusals = findRefusals(writes, references);
@@ -129,6 +129,7 @@ public final class UndoPlanner {
             case Wanted.KvSecret secret -> api.plan(secret);
             case Wanted.Settings settings -> ApiRoute.plan(settings);
             case Wanted.Quota quota -> ApiRoute.plan(quota);
+            case Wanted.FollowUp followUp -> ApiRoute.plan(followUp);
           });
     }
     return writes;

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
@@ -30,6 +32,7 @@ import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.pause.RestoredMount;
 
 /** Makes the writes of a confirmed plan that need no pause. It runs after the pause. */
 public final class ApiWrites {
@@ -71,6 +74,9 @@ public final class ApiWrites {
       new SecretWrites(LiveEngine.of(api, engine), isUnchanged(engine), log).run(first, inEngine);
     }
     writeAll(item -> !item.engine().mount().isPermanent());
+    for (Wanted.FollowUp followUp : wanted(Wanted.FollowUp.class)) {
+      log.attempt(followUp.item().path(), () -> write(followUp));
+    }
     // All writes above go to the paths that the engines had in the plan.
     EngineMoves moves = new EngineMoves(api, log);
     moves.repointQuotas(cluster, plan.pause());
@@ -116,6 +122,21 @@ public final class ApiWrites {
         forms.compareSettings(settings.type(), settings.engine(), settings.wanted()),
         () ->
             isSame(forms.compareSettings(settings.type(), settings.engine(), settings.expected())));
+  }
+
+  private void write(Wanted.FollowUp followUp) throws IOException, InterruptedException {
+    LiveEngine live = liveEngine(followUp.engine());
+    Optional<String> problem = Optional.empty();
+    switch (followUp) {
+      case Wanted.RevocationList _ ->
+          problem = RestoredMount.buildRevocationLists(live.api(), live.path());
+      case Wanted.NewPassword role ->
+          problem = RestoredMount.rotate(live.api(), live.path(), role.role());
+      case Wanted.KeptVersions kept -> SecretWrites.keep(live, kept);
+    }
+    if (problem.isPresent()) {
+      throw new ExplainedException(problem.get());
+    }
   }
 
   /** A quota's stored path can be outdated, so its engine or the server says what it limits. */

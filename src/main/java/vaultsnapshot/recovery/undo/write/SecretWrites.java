@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.undo.write;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -79,6 +80,25 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
     return present.isAsAt(
             expected.get().version(), expected.get().writtenAt(), expected.get().hash().isPresent())
         && present.hasSettings(expected.get().settings());
+  }
+
+  /** Undeleting gives a version the time of deletion that the present settings call for. */
+  static void keep(LiveEngine live, Wanted.KeptVersions kept)
+      throws IOException, InterruptedException {
+    JsonObject versions =
+        Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");
+    // One that was deleted on purpose since the plan has another time.
+    List<Long> unchanged =
+        kept.ends().keySet().stream()
+            .filter(number ->
+                Json.text(Json.objectOrEmpty(versions, number.toString()), "deletion_time")
+                    .filter(time ->
+                        !time.isEmpty() && Instant.parse(time).equals(kept.ends().get(number)))
+                    .isPresent())
+            .toList();
+    if (!unchanged.isEmpty()) {
+      live.write("undelete/" + kept.secret(), Json.of("versions", unchanged));
+    }
   }
 
   /** Chooses the newest versions of some secrets. */

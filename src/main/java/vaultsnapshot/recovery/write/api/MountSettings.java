@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -127,7 +128,8 @@ public final class MountSettings {
 
   /** Returns the stored settings as the API shows them. */
   private static JsonObject wanted(Mount mount) {
-    JsonObject settings = mount.settings();
+    JsonObject settings =
+        new Mount(mount.table(), Upgrades.withOwnHeader(mount.description())).settings();
     Json.wholeNumber(settings, "token_type")
         .filter(number -> number < TOKEN_TYPES.size())
         .ifPresent(
@@ -150,7 +152,7 @@ public final class MountSettings {
    */
   private static JsonObject settingsOf(
       LiveEngine engine, Optional<JsonObject> exact, JsonObject wanted) {
-    JsonObject description = exact.orElse(engine.description());
+    JsonObject description = Upgrades.withOwnHeader(exact.orElse(engine.description()));
     JsonObject settings = Json.objectOrEmpty(description, "config").deepCopy();
     if (exact.isEmpty()) {
       // Elsewhere, HashiCorp Vault shows the server's default for a lifetime that isn't set.

@@ -15,6 +15,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
@@ -24,9 +25,6 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
 public record Policies(LiveEngine system, Products products) {
   public static final String FOLDER = "policies/acl/";
   private static final String EXPIRATION = "expiration";
-
-  /** Vault writes these itself, and refuses changes. */
-  private static final Set<String> BUILT_IN = Set.of("root", "response-wrapping", "control-group");
 
   /** The fields of {@link Stored}, and those that the server computes. */
   private static final Set<String> KNOWN =
@@ -55,7 +53,7 @@ public record Policies(LiveEngine system, Products products) {
   public void read(Map<String, JsonObject> policies, Receiver<Item> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
-      if (!BUILT_IN.contains(policy.getKey())) {
+      if (!Upgrades.OWN_POLICIES.contains(policy.getKey())) {
         String name = FOLDER + policy.getKey();
         JsonObject stored = policy.getValue();
         receiver.accept(

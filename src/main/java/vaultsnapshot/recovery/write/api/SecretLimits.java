@@ -25,13 +25,25 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
 
   private static final long DEFAULT_VERSIONS = 10;
 
-  /** Says after which time Vault deletes a new version: the shorter one of both settings. */
+  /** Says after which time Vault deletes a new version. */
   public Optional<String> deletion() {
-    return Stream.of(wanted, engine)
+    return shorterLifetime(wanted, engine).map("Vault will delete it after "::concat);
+  }
+
+  /** Returns after which time Vault deletes a new version of a secret with these settings. */
+  public static Optional<Duration> lifetime(JsonObject own, JsonObject engine) {
+    return shorterLifetime(own, engine).map(SecretLimits::parse);
+  }
+
+  private static Optional<String> shorterLifetime(JsonObject own, JsonObject engine) {
+    return Stream.of(own, engine)
         .flatMap(settings -> Json.text(settings, "delete_version_after").stream())
         .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
-        .min(Comparator.comparing(time -> Duration.parse("PT" + time)))
-        .map("Vault will delete it after "::concat);
+        .min(Comparator.comparing(SecretLimits::parse));
+  }
+
+  private static Duration parse(String time) {
+    return Duration.parse("PT" + time);
   }
 
   /** Returns whether a new version in KV v2 destroys the present one. */
@@ -45,8 +57,12 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
         .filter(_ -> limitWith(wanted) != limitWith(present) && versions > limitWith(wanted));
   }
 
-  /** Vault takes the higher one of both limits. */
   private long limitWith(JsonObject own) {
+    return limit(own, engine);
+  }
+
+  /** Returns how many versions a secret keeps. Vault takes the higher one of both settings. */
+  public static long limit(JsonObject own, JsonObject engine) {
     long limit =
         Stream.of(own, engine)
             .mapToLong(settings -> Json.wholeNumber(settings, "max_versions").orElse(0L))

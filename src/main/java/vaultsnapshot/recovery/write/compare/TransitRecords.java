@@ -41,7 +41,7 @@ final class TransitRecords {
     return oldest == wanted
         ? List.of()
         : List.of(
-            "Its versions before %d were trimmed, so what they have encrypted can't be read."
+            "Its versions before %d were trimmed, so what they have encrypted can't be read. To bring them back under another name, add --to with that name."
                 .formatted(oldest));
   }
 }

@@ -67,7 +67,8 @@ public record MergedItem(
   }
 
   /**
-   * Does what the restore alone doesn't. Returns what doesn't work yet, and what to do about it.
+   * Unlocks a login, rotates a password, builds revocation lists or tries a connection. Returns
+   * what doesn't work yet, and what to do about it.
    */
   List<String> activate(DataApi api) throws InterruptedException {
     Mount mount = engine.mount();

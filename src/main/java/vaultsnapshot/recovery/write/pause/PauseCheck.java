@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 public record PauseCheck(
     Map<String, List<String>> problems, List<String> unread, List<Standbys.Problem> standbys) {
   /**
-   * Does what the restore alone doesn't, such as unlocking users, and asks for each item, mount and
+   * Unlocks users, rotates static roles and announces mounts. Then it asks for each item, mount and
    * node.
    *
    * @param show returns a complete path as the user types it

@@ -40,6 +40,10 @@ public final class RestoredMount {
                 .formatted(mount.path(), Plugin.of(mount).title())));
   }
 
+  public static boolean hasStaticRoles(Mount mount) {
+    return !mount.isLogin() && STATIC_ROLES.containsKey(mount.type());
+  }
+
   /** Returns what doesn't work yet, and what to do about it. */
   public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
     List<String> problems = new ArrayList<>(announce(api, mount));
@@ -82,7 +86,7 @@ public final class RestoredMount {
   }
 
   /** Gives a static role a password that the other system accepts. */
-  static Optional<String> rotate(DataApi api, String engine, String role)
+  public static Optional<String> rotate(DataApi api, String engine, String role)
       throws InterruptedException {
     String path = engine + "rotate-role/" + role;
     try {
@@ -96,7 +100,7 @@ public final class RestoredMount {
   }
 
   /** An issuer's revocation list was deleted with it. */
-  static Optional<String> buildRevocationLists(DataApi api, String engine)
+  public static Optional<String> buildRevocationLists(DataApi api, String engine)
       throws InterruptedException {
     try {
       api.read(engine + "crl/rotate");

@@ -1,0 +1,69 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+
+/**
+ * What servers change by themselves when a newer version starts or writes an item. That is no
+ * accident, and taking it back would only last until the next start.
+ *
+ * <table>
+ *   <caption>The known changes</caption>
+ *   <tr><th>version<th>change<th>rule
+ *   <tr><td>OpenBao 2.7<td>rewrites the policy {@code response-wrapping}<td>{@link #OWN_POLICIES}
+ *   <tr><td>OpenBao 2.7<td>adds an empty {@code external_key_ref} to each version of a transit key
+ *       <td>{@link #withoutUnsetFields}
+ *   <tr><td>Vault 2.0<td>allows the header {@code Location} in {@code identity/}
+ *       <td>{@link #withOwnHeader}
+ * </table>
+ */
+public final class Upgrades {
+  /** The server writes these policies itself, and refuses changes. */
+  public static final Set<String> OWN_POLICIES =
+      Set.of("root", "response-wrapping", "control-group");
+
+  private static final String HEADERS = "allowed_response_headers";
+  private static final JsonPrimitive OWN_HEADER = new JsonPrimitive("Location");
+
+  private Upgrades() {}
+
+  /** Returns a value that has only the server's own fields, without the unset ones at any depth. */
+  static JsonElement withoutUnsetFields(JsonElement value) {
+    if (value instanceof JsonArray list) {
+      JsonArray members = new JsonArray();
+      list.forEach(member -> members.add(withoutUnsetFields(member)));
+      return members;
+    }
+    if (value instanceof JsonObject object) {
+      JsonObject fields = new JsonObject();
+      object.asMap().forEach((name, field) -> fields.add(name, withoutUnsetFields(field)));
+      fields.entrySet().removeIf(field -> !Fields.isSet(field.getValue()));
+      return fields;
+    }
+    return value;
+  }
+
+  /**
+   * Returns an engine's entry as it is after the server has allowed its own header.
+   *
+   * @param entry from the mount table or from the API
+   */
+  public static JsonObject withOwnHeader(JsonObject entry) {
+    if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {
+      return entry;
+    }
+    JsonObject upgraded = entry.deepCopy();
+    JsonObject config = Json.objectOrEmpty(upgraded, "config");
+    JsonArray headers = config.get(HEADERS) instanceof JsonArray list ? list : new JsonArray();
+    if (!headers.contains(OWN_HEADER)) {
+      headers.add(OWN_HEADER);
+    }
+    config.add(HEADERS, headers);
+    upgraded.add("config", config);
+    return upgraded;
+  }
+}

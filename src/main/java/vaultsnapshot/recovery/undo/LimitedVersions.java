@@ -1,0 +1,209 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.Leftover;
+import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.merge.Reason;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.write.api.SecretLimits;
+
+/**
+ * Finds what the accident's {@code delete_version_after} and {@code max_versions} have done to the
+ * versions of KV secrets. Vault applies both at each write, so also to later work.
+ */
+final class LimitedVersions {
+  private static final List<String> LIMITS = List.of("delete_version_after", "max_versions");
+
+  private final Engines first;
+  private final ThreeStates states;
+  private final Engines fresh;
+  private final Choice choice;
+
+  /** The IDs of the items whose settings don't go back. */
+  private final Set<String> conflicts;
+
+  /** The settings of an engine or a secret without the accident, and with it. */
+  private record Limits(JsonObject old, JsonObject damaged) {
+    static Limits unchanged(JsonObject settings) {
+      return new Limits(settings, settings);
+    }
+
+    boolean differ() {
+      return !SecretState.FIELDS.differing(LIMITS, old, damaged).isEmpty();
+    }
+
+    /** Leaves out the cluster's data. */
+    @Override
+    public String toString() {
+      return "limits";
+    }
+  }
+
+  /**
+   * A secret that had all its versions from {@code first} on, but now has none before {@code end}.
+   */
+  private record Gap(ItemRef item, long first, long end) {}
+
+  /**
+   * @param records the merge of the settings themselves
+   */
+  LimitedVersions(Engines first, ThreeStates states, Engines fresh, Choice choice, Merge records) {
+    this.first = first;
+    this.states = states;
+    this.fresh = fresh;
+    this.choice = choice;
+    this.conflicts =
+        records.leftovers().stream()
+            .filter(leftover ->
+                leftover.reason() == Reason.EDITED_AGAIN
+                    && leftover.details().stream().anyMatch(LIMITS::contains))
+            .map(leftover -> leftover.item().id())
+            .collect(Collectors.toSet());
+  }
+
+  Merge find() throws IOException {
+    Map<String, Map<String, Limits>> ofSecrets = findChangedSecrets();
+    List<Merge> found = new ArrayList<>();
+    for (Engine old : first.all()) {
+      Optional<KvMount> mount = KvMount.of(old.mount(), first.home(old)).filter(KvMount::versioned);
+      Optional<Engine> present = fresh.byUuid(old.uuid());
+      if (mount.isPresent() && present.isPresent()) {
+        Optional<Limits> ofEngine = findChangeOf(old, mount.get());
+        if (ofEngine.isPresent() || ofSecrets.containsKey(old.uuid())) {
+          JsonObject settings =
+              new KvSecrets(fresh.home(present.get())).engineSettings(present.get().mount());
+          found.add(
+              search(
+                  old,
+                  present.get(),
+                  mount.get(),
+                  ofEngine.orElse(Limits.unchanged(settings)),
+                  ofSecrets.getOrDefault(old.uuid(), Map.of())));
+        }
+      }
+    }
+    return Merge.join(found.stream());
+  }
+
+  /** Returns the limits that go back, by the UUIDs of engines and the names of secrets. */
+  private Map<String, Map<String, Limits>> findChangedSecrets() {
+    Map<String, Map<String, Limits>> found = new HashMap<>();
+    states
+        .from
+        .secrets()
+        .forEach((id, old) -> {
+          FullPath path = first.byUuid(old.engine()).orElseThrow().path().resolve(old.name());
+          Optional.ofNullable(states.to.secrets().get(id))
+              .map(damaged -> new Limits(old.settings(), damaged.settings()))
+              .filter(limits -> goBack(limits, ItemRef.of(id, path)))
+              .ifPresent(limits ->
+                  found
+                      .computeIfAbsent(old.engine(), _ -> new HashMap<>())
+                      .put(old.name(), limits));
+        });
+    return found;
+  }
+
+  private Optional<Limits> findChangeOf(Engine engine, KvMount mount) {
+    String id = mount.storage() + "config";
+    return Optional.of(new Limits(settingsIn(states.from, id), settingsIn(states.to, id)))
+        .filter(_ -> states.to.engine(engine.uuid()).isPresent())
+        .filter(limits -> goBack(limits, ItemRef.of(id, engine.path().resolve("config"))));
+  }
+
+  private static JsonObject settingsIn(ClusterState state, String id) {
+    return Optional.ofNullable(state.parts().get(id))
+        .map(ItemPart::fields)
+        .orElseGet(JsonObject::new);
+  }
+
+  private boolean goBack(Limits limits, ItemRef item) {
+    return limits.differ() && choice.wants(item) && !conflicts.contains(item.id());
+  }
+
+  private Merge search(
+      Engine old, Engine present, KvMount mount, Limits engine, Map<String, Limits> secrets)
+      throws IOException {
+    // The snapshot's time is rounded to seconds.
+    Instant since = first.snapshot().takenAt().minusSeconds(1);
+    List<Wanted> kept = new ArrayList<>();
+    Map<String, Gap> gaps = new HashMap<>();
+    fresh
+        .snapshot()
+        .scan(
+            List.of(mount.namePrefix()),
+            (key, content) -> {
+              KvMetadata secret = KvMetadata.read(key, content.read());
+              ItemRef item =
+                  ItemRef.of(
+                      first.folderOf(old) + secret.name(), old.path().resolve(secret.name()));
+              if (choice.excludes(item)) {
+                return;
+              }
+              Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));
+              shortenedLifetime(own, engine)
+                  .map(lifetime -> secret.endsAfter(lifetime, since))
+                  .filter(ends -> !ends.isEmpty())
+                  .ifPresent(ends ->
+                      kept.add(new Wanted.KeptVersions(item, present, secret.name(), ends)));
+              long limit = SecretLimits.limit(own.old(), engine.old());
+              long firstKept = Math.max(1, secret.currentVersion() - limit + 1);
+              if (SecretLimits.limit(own.damaged(), engine.damaged()) < limit
+                  && firstKept < secret.oldestVersion()) {
+                gaps.put(key, new Gap(item, firstKept, secret.oldestVersion()));
+              }
+            });
+    return new Merge(kept, findInFirstSnapshot(gaps));
+  }
+
+  private static Optional<Duration> shortenedLifetime(Limits own, Limits engine) {
+    Optional<Duration> old = SecretLimits.lifetime(own.old(), engine.old());
+    return SecretLimits.lifetime(own.damaged(), engine.damaged())
+        .filter(damaged -> old.isEmpty() || damaged.compareTo(old.get()) < 0);
+  }
+
+  /** Names the removed versions that can still be read. */
+  private List<Leftover> findInFirstSnapshot(Map<String, Gap> gaps) throws IOException {
+    List<Leftover> removed = new ArrayList<>();
+    first
+        .snapshot()
+        .scan(
+            gaps.keySet(),
+            (key, content) -> {
+              Gap gap = gaps.get(key);
+              if (gap != null) {
+                List<String> versions =
+                    KvMetadata.read(key, content.read()).readableVersions().stream()
+                        .filter(number -> number >= gap.first() && number < gap.end())
+                        .map(String::valueOf)
+                        .toList();
+                if (!versions.isEmpty()) {
+                  removed.add(new Leftover(gap.item(), Reason.REMOVED_VERSIONS, versions));
+                }
+              }
+            });
+    return removed;
+  }
+}
