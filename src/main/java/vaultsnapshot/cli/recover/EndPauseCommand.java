@@ -10,9 +10,12 @@ import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseEnd;
 import vaultsnapshot.recovery.cluster.PauseState;
 
 /** Ends a pause that no command ends any more. */
@@ -22,8 +25,21 @@ import vaultsnapshot.recovery.cluster.PauseState;
     header = "Let clients in again after a killed 'recover' or 'undo'.",
     footer = {"  vault-snapshot end-pause", "  vault-snapshot end-pause --yes"},
     description =
-        "The command shows who paused the clients and when. After you confirm, it sets the cluster's rate limits back. You need VAULT_ADDR and an administrator's token.")
+        "The command shows who paused the clients and when, and which rate limits it will change. After you confirm, it sets them back. You need VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
+  private static final String WAY_OUT =
+      """
+      A rate limit refuses this command too (429). Vault lets one request from each address pass. Use it to delete the limit:
+        vault delete %s
+      Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster had a global limit of its own, use that one's name. Then run 'vault-snapshot end-pause' again.\
+      """;
+
+  private static final String OLD_LIMITS =
+      """
+      The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. If the pause has written its backup, a file *-before-restore.snap in the folder in which that command ran, this brings back all old quotas:
+        vault-snapshot recover sys/quotas/ --overwrite --snapshot FILE\
+      """;
+
   private final CommandContext context;
 
   @Mixin private final YesOption yes = new YesOption();
@@ -35,30 +51,72 @@ public final class EndPauseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connect(context)) {
-      DataApi api = ClusterLogin.logIn(context, vault).data("");
-      Optional<ClientPause> pause = ClientPause.find(api);
-      if (pause.isEmpty()) {
-        context.print(
-            "The cluster at %s has no pause. If only one node answers 429, restart that node."
-                .formatted(api.node()));
-        return ExitCode.SUCCESS;
-      }
-      context.print(
-          "A 'recover' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
-              .formatted(pause.get().by(), pause.get().since(), api.node()));
-      if (!yes.confirms(context, "End the pause?")) {
-        context.print("Nothing was changed. The clients may still be paused.");
+      try {
+        return end(ClusterLogin.logIn(context, vault).data(""));
+      } catch (VaultException failure) {
+        if (!isLimited(vault)) {
+          throw failure;
+        }
+        context.fail(WAY_OUT.formatted(ClientPause.ADDED_LIMIT));
         return ExitCode.FAILED;
       }
-      PauseState state = PauseState.afterEnding(pause.get(), api);
-      boolean openBao = api.isOpenBao();
-      context.print(StageTexts.state(state, openBao ? "bao" : "vault"));
+    }
+  }
+
+  private int end(DataApi api) throws IOException, InterruptedException {
+    Optional<ClientPause> pause = ClientPause.find(api);
+    if (pause.isEmpty()) {
       context.print(
-          "To see whether the data is back, run that 'recover' again."
-              + (openBao
-                  ? " If it is, restart and unseal each standby, or they may lack it."
-                  : ""));
-      return state.mayBePaused() ? ExitCode.FAILED : ExitCode.SUCCESS;
+          "The cluster at %s has no pause. If only one node answers 429, restart that node."
+              .formatted(api.node()));
+      return ExitCode.SUCCESS;
+    }
+    context.print(
+        "A 'recover' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
+            .formatted(pause.get().by(), pause.get().since(), api.node()));
+    pause.get().planEnd(api).steps().stream()
+        .filter(PauseEnd.Step::changes)
+        .map(EndPauseCommand::describe)
+        .forEach(context::print);
+    if (!yes.confirms(context, "End the pause?")) {
+      context.print("Nothing was changed. The clients may still be paused.");
+      return ExitCode.FAILED;
+    }
+
+    boolean openBao = api.isOpenBao();
+    PauseState state = pause.get().end(api);
+    context.print(StageTexts.state(state, openBao ? "bao" : "vault"));
+    if (pause.get().own().isEmpty()) {
+      context.print(OLD_LIMITS);
+    }
+    context.print(
+        "To see whether the data is back, run that 'recover' again."
+            + (openBao ? " If it is, restart and unseal each standby, or they may lack it." : ""));
+    return state.mayBePaused() || !state.openedLimits().isEmpty()
+        ? ExitCode.FAILED
+        : ExitCode.SUCCESS;
+  }
+
+  private static String describe(PauseEnd.Step step) {
+    String change =
+        switch (step.action()) {
+          case DELETE -> "delete it, because the pause has added it";
+          case OPEN -> "raise it so that it stops nobody, because its old rate is no longer stored";
+          case SET_BACK ->
+              step.body().has("rate")
+                  ? "set it back to %s requests in %s s"
+                      .formatted(step.body().get("rate"), step.body().get("interval"))
+                  : "set the exempt paths back";
+        };
+    return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.line(change));
+  }
+
+  private boolean isLimited(VaultClient vault) throws IOException, InterruptedException {
+    try {
+      return vault.data(ClusterLogin.token(context), "").answerTo(ClientPause.ADDED_LIMIT).status()
+          == 429;
+    } catch (VaultException unreachable) {
+      return false;
     }
   }
 }

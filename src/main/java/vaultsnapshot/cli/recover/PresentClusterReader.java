@@ -62,7 +62,9 @@ final class PresentClusterReader implements Task<PresentCluster>, AutoCloseable 
             .withKeysFirst(
                 () -> PresentData.unseal(() -> content.open(_ -> {}, () -> {}), access.unsealer()));
     cluster =
-        Optional.of(new PresentCluster(session, target, limits, new Engines(opened), downloadTime));
+        Optional.of(
+            new PresentCluster(
+                session, target, limits, new Engines(opened), downloadTime, content.sizeBytes()));
     return cluster.get();
   }
 

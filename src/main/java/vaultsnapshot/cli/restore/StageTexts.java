@@ -49,6 +49,12 @@ public final class StageTexts {
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
               .collect(Collectors.joining());
     }
+    if (!state.openedLimits().isEmpty()) {
+      return "The pause has ended, but the old rates of these limits were no longer stored. They limit nobody until you set them again:"
+          + state.openedLimits().stream()
+              .map(path -> "\n  " + Printable.shellWord(path))
+              .collect(Collectors.joining());
+    }
     return switch (state.clients()) {
       case NOT_PAUSED -> "The clients were not paused.";
       case PAUSE_ENDED -> "The pause has ended.";

@@ -2,15 +2,16 @@ package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
@@ -20,30 +21,37 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 
 /**
  * Stops the clients of a cluster with rate limits.
  *
  * <p>Vault applies only the most specific limit to a request, and allows only one for each path. So
  * the pause lowers all existing limits, and adds a global one if there is none. Even the lowest
- * limit lets one request from each address pass.
+ * limit lets one request from each address pass. See {@link PauseLimits}.
  *
  * <p>The pause stores itself as one more exempt path, which matches no request. So the first write
- * of the pause stores what is needed to end it, and its last write removes that. Each administrator
- * can read it, and each snapshot that contains the pause contains it too.
+ * of the pause stores the limits that it must set back. Each administrator can read it, and each
+ * snapshot that contains the pause contains it too.
  *
  * @param by who began it
  * @param since when it began
- * @param own the cluster's own limits. The pauses of version 0.1 didn't store them
- * @param lowered the paths of the limits that stop the clients
+ * @param own the cluster's own limits. They are lost if somebody clears the exempt paths, and the
+ *     pauses of version 0.1 didn't store them
  */
-public record ClientPause(String by, String since, Optional<RateLimits> own, List<String> lowered) {
+public record ClientPause(String by, String since, Optional<RateLimits> own) {
+  /** The limit that stops the clients of a cluster without a global limit of its own. */
+  public static final String ADDED_LIMIT = PauseLimits.GLOBAL;
+
+  /** The number of limits that keep the way out open. */
+  public static final int ADDED_WAYS_OUT = PauseLimits.WAYS_OUT.size();
+
   static final String MARK = "cubbyhole/vault-snapshot";
 
-  private static final String ADDED = RateLimits.LIMITS + "/vault-snapshot-pause";
   private static final String EXEMPT_PATHS = "rate_limit_exempt_paths";
+  private static final String HEADERS = "enable_rate_limit_response_headers";
   private static final String STORED = "vault-snapshot pause ";
-  private static final JsonPrimitive LOWEST_RATE = new JsonPrimitive(0.0001);
+
   private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
 
   /** What the restore, the end of the pause, and the health checks of load balancers need. */
@@ -62,40 +70,50 @@ public record ClientPause(String by, String since, Optional<RateLimits> own, Lis
 
   /** Returns a pause that hasn't begun yet. */
   public static ClientPause of(RateLimits own, String by, Instant since) {
-    return of(own, by, since.truncatedTo(ChronoUnit.MILLIS).toString());
-  }
-
-  private static ClientPause of(RateLimits own, String by, String since) {
-    return new ClientPause(by, since, Optional.of(own), lowered(own));
-  }
-
-  private static List<String> lowered(RateLimits own) {
-    Stream<String> added = own.hasGlobalLimit() ? Stream.of() : Stream.of(ADDED);
-    return Stream.concat(own.limits().keySet().stream(), added).toList();
+    return new ClientPause(by, since.truncatedTo(ChronoUnit.MILLIS).toString(), Optional.of(own));
   }
 
   /** Returns the pause that the cluster has now. */
   public static Optional<ClientPause> find(DataApi api)
       throws VaultException, InterruptedException {
-    List<String> exempt = Json.texts(api.read(RateLimits.CONFIG).orElse(Json.of()), EXEMPT_PATHS);
-    for (String path : exempt) {
-      if (path.startsWith(STORED)) {
-        return Json.object(path.substring(STORED.length()))
-            .map(json ->
-                of(
-                    RateLimits.fromJson(json),
-                    Json.line(json, "by").orElse(""),
-                    Json.line(json, "since").orElse("")));
-      }
+    JsonObject config = readConfig(api);
+    Optional<ClientPause> stored = storedIn(config);
+    if (stored.isPresent()) {
+      return stored;
     }
-    // Version 0.1 made each limit exempt that it lowered.
-    List<String> limits =
-        exempt.stream().filter(path -> path.startsWith(RateLimits.LIMITS + "/")).toList();
-    List<String> lowered = exempt.contains(MARK) ? stillLowered(api, limits) : List.of();
-    return lowered.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new ClientPause("an older version", "an unknown time", Optional.empty(), lowered));
+    boolean hasTraces =
+        readLimits(api, config).entrySet().stream()
+            .anyMatch(limit ->
+                PauseLimits.isAdded(limit.getKey()) || PauseLimits.isLowered(limit.getValue()));
+    return Optional.of(new ClientPause("somebody", "an unknown time", Optional.empty()))
+        .filter(_ -> hasTraces);
+  }
+
+  private static Optional<ClientPause> storedIn(JsonObject config) {
+    return Json.texts(config, EXEMPT_PATHS).stream()
+        .filter(path -> path.startsWith(STORED))
+        .findFirst()
+        .flatMap(path -> Json.object(path.substring(STORED.length())))
+        .map(json ->
+            new ClientPause(
+                Json.line(json, "by").orElse(""),
+                Json.line(json, "since").orElse(""),
+                Optional.of(RateLimits.fromJson(json))));
+  }
+
+  private static JsonObject readConfig(DataApi api) throws VaultException, InterruptedException {
+    return api.read(RateLimits.CONFIG).orElse(Json.of());
+  }
+
+  /** Version 0.1 made each limit exempt that it lowered, but not their list. */
+  private static Map<String, JsonObject> readLimits(DataApi api, JsonObject config)
+      throws VaultException, InterruptedException {
+    List<String> exempt =
+        Json.texts(config, EXEMPT_PATHS).stream()
+            .filter(path -> path.startsWith(RateLimits.LIMITS + "/"))
+            .toList();
+    return RateLimits.readLimits(
+        api, isIn(config) && !exempt.isEmpty() ? exempt : RateLimits.listLimits(api));
   }
 
   /** Returns whether these settings of {@code sys/quotas/config} belong to a pause. */
@@ -141,11 +159,18 @@ public record ClientPause(String by, String since, Optional<RateLimits> own, Lis
     }
     require(cluster, "update", "sys/storage/raft/snapshot");
     require(cluster, "update", RateLimits.CONFIG);
-    for (String path : lowered(own)) {
+    for (String path : PauseLimits.lowered(own).keySet()) {
       require(cluster, "update", path);
     }
-    if (!own.hasGlobalLimit()) {
-      require(cluster, "delete", ADDED);
+    if (PauseLimits.lowered(own).containsKey(ADDED_LIMIT)) {
+      require(cluster, "delete", ADDED_LIMIT);
+    }
+    // A token that may not add the limits for the way out pauses without them.
+    for (String path :
+        PauseLimits.raised(own).keySet().stream().filter(PauseLimits::isAdded).limit(1).toList()) {
+      if (cluster.may("update", path)) {
+        require(cluster, "delete", path);
+      }
     }
     return Json.line(token, "display_name").orElse("unknown");
   }
@@ -161,93 +186,103 @@ public record ClientPause(String by, String since, Optional<RateLimits> own, Lis
 
   /** Begins the pause. Call {@link #end} also if this fails. */
   public void begin(DataApi api) throws IOException, InterruptedException {
-    RateLimits before = own.orElseThrow();
-    JsonObject stored = before.toJson();
-    stored.addProperty("by", by);
-    stored.addProperty("since", since);
-    JsonArray exempt = new JsonArray();
-    EXEMPT.forEach(exempt::add);
-    exempt.add(STORED + stored);
-    JsonObject config = before.config().deepCopy();
-    config.add(EXEMPT_PATHS, exempt);
-    // These headers would tell clients to wait for the whole interval.
-    config.addProperty("enable_rate_limit_response_headers", false);
-    api.write(RateLimits.CONFIG, config);
+    api.write(RateLimits.CONFIG, config());
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
-    if (!isStored(api)) {
+    if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
           "The clients can't be paused, because Vault didn't store the exempt paths in %s. Vault 1.5 ignores them. Upgrade Vault."
               .formatted(RateLimits.CONFIG));
     }
-    for (String path : lowered) {
-      JsonObject limit = before.limits().getOrDefault(path, Json.of()).deepCopy();
-      limit.add("rate", LOWEST_RATE);
-      limit.addProperty("interval", "24h");
-      // Without a block, Vault forgets an address after four minutes, and lets it pass once more.
-      // Each change of a limit lifts its blocks.
-      limit.addProperty("block_interval", "24h");
+    for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {
+      // Old servers have no limits for single paths. The exempt paths must do there.
+      Task.unlessRefused(() -> {
+        RateLimits.write(api, limit.getKey(), limit.getValue());
+        return true;
+      });
+    }
+    for (Map.Entry<String, JsonObject> limit : PauseLimits.lowered(own.orElseThrow()).entrySet()) {
       try {
-        RateLimits.write(api, path, limit);
+        RateLimits.write(api, limit.getKey(), limit.getValue());
       } catch (VaultException refused) {
         throw new ExplainedException(
-            "The pause can't lower %s: %s".formatted(Printable.line(path), refused.getMessage()),
+            "The pause can't lower %s: %s"
+                .formatted(Printable.line(limit.getKey()), refused.getMessage()),
             refused);
       }
     }
   }
 
-  /** Returns whether the cluster has this pause, and not none or another one. */
-  public boolean isStored(DataApi api) throws VaultException, InterruptedException {
-    return find(api).filter(this::isSame).isPresent();
+  /** Returns the configuration of the quotas during the pause. */
+  private JsonObject config() {
+    JsonObject stored = own.orElseThrow().toJson();
+    stored.addProperty("by", by);
+    stored.addProperty("since", since);
+    JsonArray exempt = new JsonArray();
+    EXEMPT.forEach(exempt::add);
+    exempt.add(STORED + stored);
+    JsonObject config = own.orElseThrow().config().deepCopy();
+    config.add(EXEMPT_PATHS, exempt);
+    // These headers would tell clients to wait for the whole interval.
+    config.addProperty(HEADERS, false);
+    return config;
+  }
+
+  /**
+   * Fails if somebody else has written a quota. The restore brings back the quotas from before the
+   * pause, so that write would be lost.
+   */
+  public void requireIntact(DataApi api) throws IOException, InterruptedException {
+    RateLimits now = RateLimits.read(api);
+    Map<String, JsonObject> others = new TreeMap<>(now.limits());
+    boolean isIntact = Fields.ofApi().differing(config(), now.config()).isEmpty();
+    for (String path : PauseLimits.lowered(own.orElseThrow()).keySet()) {
+      isIntact &=
+          Optional.ofNullable(others.remove(path)).filter(PauseLimits::isLowered).isPresent();
+    }
+    for (String path : PauseLimits.raised(own.orElseThrow()).keySet()) {
+      isIntact &=
+          Optional.ofNullable(others.remove(path))
+              .map(PauseLimits::isRaised)
+              .orElse(PauseLimits.isAdded(path));
+    }
+    if (!isIntact || !others.isEmpty()) {
+      throw new ExplainedException(
+          "Somebody has changed a rate limit quota during the pause, or has ended the pause. That change stays. Run this command again.");
+    }
   }
 
   private boolean isSame(ClientPause other) {
     return by.equals(other.by) && since.equals(other.since);
   }
 
-  /**
-   * Ends the pause, unless another one has replaced it. You can repeat this.
-   *
-   * @return the limits that still stop clients, because Vault refuses them or their rates are
-   *     unknown
-   */
-  public List<String> end(DataApi api) throws IOException, InterruptedException {
-    if (own.isEmpty() || find(api).filter(other -> !isSame(other)).isPresent()) {
-      return stillLowered(api, lowered);
-    }
-    List<String> refused = new ArrayList<>();
-    for (String path : lowered) {
-      // Standbys of OpenBao need the write even if a restore has brought the old limit back.
-      if (Task.unlessRefused(() -> putBack(api, path)).isEmpty()) {
-        refused.add(path);
-      }
-    }
-    List<String> stuck = stillLowered(api, refused);
-    // The exempt paths go last, because the other requests need them.
-    if (stuck.isEmpty()) {
-      api.write(RateLimits.CONFIG, own.get().config());
-    }
-    return stuck;
+  /** Returns the writes that would end the pause now. */
+  public PauseEnd planEnd(DataApi api) throws VaultException, InterruptedException {
+    JsonObject config = readConfig(api);
+    return PauseEnd.of(
+        own,
+        readLimits(api, config),
+        Optional.of(config).filter(ClientPause::isIn).map(this::withoutPause));
   }
 
-  private boolean putBack(DataApi api, String path) throws IOException, InterruptedException {
-    JsonObject limit = own.orElseThrow().limits().get(path);
-    if (limit == null) {
-      api.delete(path);
-    } else {
-      RateLimits.write(api, path, limit);
+  /** Keeps the settings and the exempt paths that others have added during the pause. */
+  private JsonObject withoutPause(JsonObject now) {
+    JsonObject before = own.map(RateLimits::config).orElse(Json.of());
+    Set<String> exempt = new LinkedHashSet<>(Json.texts(before, EXEMPT_PATHS));
+    Json.texts(now, EXEMPT_PATHS).stream()
+        .filter(path ->
+            own.isEmpty() ? !path.equals(MARK) : !EXEMPT.contains(path) && !path.startsWith(STORED))
+        .forEach(exempt::add);
+    JsonObject config = now.deepCopy();
+    config.asMap().putAll(Json.of(EXEMPT_PATHS, List.copyOf(exempt)).asMap());
+    if (!Fields.isSet(now.get(HEADERS))) {
+      Fields.copy(List.of(HEADERS), before, config);
     }
-    return true;
+    return config;
   }
 
-  private static List<String> stillLowered(DataApi api, List<String> limits)
-      throws VaultException, InterruptedException {
-    List<String> lowered = new ArrayList<>();
-    for (String path : limits) {
-      if (api.read(path).filter(limit -> LOWEST_RATE.equals(limit.get("rate"))).isPresent()) {
-        lowered.add(path);
-      }
-    }
-    return lowered;
+  /** Ends the pause, unless another one has replaced it. You can repeat this. */
+  public PauseState end(DataApi api) throws IOException, InterruptedException {
+    boolean isReplaced = storedIn(readConfig(api)).filter(other -> !isSame(other)).isPresent();
+    return isReplaced ? PauseState.UNKNOWN : planEnd(api).run(api);
   }
 }

@@ -10,22 +10,17 @@ import vaultsnapshot.core.vault.DataApi;
  * Whether the clients of a cluster are paused when a command ends.
  *
  * @param stuckLimits the limits that only the user can remove
+ * @param openedLimits those that stop nobody any more, because their old rates are unknown
  */
-public record PauseState(Clients clients, List<String> stuckLimits) {
-  public static final PauseState NONE = new PauseState(Clients.NOT_PAUSED, List.of());
-  public static final PauseState UNKNOWN = new PauseState(Clients.MAY_BE_PAUSED, List.of());
+public record PauseState(Clients clients, List<String> stuckLimits, List<String> openedLimits) {
+  public static final PauseState NONE = new PauseState(Clients.NOT_PAUSED, List.of(), List.of());
+  public static final PauseState UNKNOWN =
+      new PauseState(Clients.MAY_BE_PAUSED, List.of(), List.of());
 
   public enum Clients {
     NOT_PAUSED,
     PAUSE_ENDED,
     MAY_BE_PAUSED
-  }
-
-  /** Ends a pause. */
-  public static PauseState afterEnding(ClientPause pause, DataApi api)
-      throws IOException, InterruptedException {
-    List<String> stuck = pause.end(api);
-    return new PauseState(stuck.isEmpty() ? Clients.PAUSE_ENDED : Clients.MAY_BE_PAUSED, stuck);
   }
 
   /** Ends the pause that a restored snapshot contains, because no command will. */
@@ -39,7 +34,7 @@ public record PauseState(Clients clients, List<String> stuckLimits) {
         }
       }
       Optional<ClientPause> pause = found.orElse(Optional.empty());
-      return pause.isEmpty() ? NONE : afterEnding(pause.get(), api);
+      return pause.isEmpty() ? NONE : pause.get().end(api);
     } catch (IOException limited) {
       return UNKNOWN;
     }

@@ -2,12 +2,14 @@ package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * The rate limit quotas of a cluster, as the API shows them.
@@ -25,12 +27,20 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
             .orElseThrow(() ->
                 new ExplainedException(
                     "The clients can't be paused, because Vault has rate limits only since version 1.5."));
+    return new RateLimits(config, readLimits(api, listLimits(api)));
+  }
+
+  static List<String> listLimits(DataApi api) throws VaultException, InterruptedException {
+    return api.list(LIMITS).stream().map(name -> LIMITS + "/" + name).toList();
+  }
+
+  static Map<String, JsonObject> readLimits(DataApi api, List<String> paths)
+      throws VaultException, InterruptedException {
     Map<String, JsonObject> limits = new TreeMap<>();
-    for (String name : api.list(LIMITS)) {
-      String path = LIMITS + "/" + name;
+    for (String path : paths) {
       api.read(path).ifPresent(limit -> limits.put(path, limit));
     }
-    return new RateLimits(config, limits);
+    return limits;
   }
 
   static RateLimits fromJson(JsonObject json) {
@@ -46,11 +56,6 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
     JsonObject byName = new JsonObject();
     limits.forEach((path, limit) -> byName.add(path.substring(LIMITS.length() + 1), limit));
     return Json.of("config", config, "limits", byName);
-  }
-
-  boolean hasGlobalLimit() {
-    return limits.values().stream()
-        .anyMatch(limit -> Json.text(limit, "path").orElse("").isEmpty());
   }
 
   /**

@@ -38,11 +38,11 @@ final class ClientPauseTest {
   void anotherCommandFindsAllThatEndsThePause() throws Exception {
     pause("ann").begin(api);
     assertThat(rates()).containsExactly(0.0001, 0.0001, 0.0001);
-    assertThat(Json.text(cluster.data().get(ADDED), "block_interval")).hasValue("24h");
+    assertThat(Json.wholeNumber(cluster.data().get(ADDED), "block_interval")).hasValue(86_400L);
     assertThatThrownBy(() -> ClientPause.requireNone(api))
         .hasMessageContainingAll("ann", "1970-01-01T00:00:00Z", "end-pause");
 
-    assertThat(ClientPause.find(api).orElseThrow().end(api)).isEmpty();
+    assertThat(ClientPause.find(api).orElseThrow().end(api).mayBePaused()).isFalse();
 
     assertThat(cluster.data()).isEqualTo(before);
   }
@@ -51,7 +51,7 @@ final class ClientPauseTest {
   void pauseOfAnotherCommandStays() throws Exception {
     ClientPause earlier = pause("ann");
     pause("bob").begin(api);
-    assertThat(earlier.end(api)).hasSize(3);
+    assertThat(earlier.end(api).mayBePaused()).isTrue();
     assertThat(ClientPause.find(api)).map(ClientPause::by).hasValue("bob");
   }
 
@@ -68,7 +68,7 @@ final class ClientPauseTest {
     cluster.onWrite(FIRST, limit -> Optional.of(limit).filter(_ -> !limit.has("inheritable")));
     ClientPause pause = pause("ann");
     pause.begin(api);
-    assertThat(pause.end(api)).isEmpty();
+    assertThat(pause.end(api).mayBePaused()).isFalse();
     assertThat(rates()).containsExactly(10.0, 20.0);
   }
 
@@ -77,7 +77,7 @@ final class ClientPauseTest {
     cluster.onWrite(SECOND, _ -> Optional.empty());
     ClientPause pause = pause("ann");
     assertThatThrownBy(() -> pause.begin(api)).hasMessageContaining("can't lower " + SECOND);
-    assertThat(pause.end(api)).isEmpty();
+    assertThat(pause.end(api).mayBePaused()).isFalse();
     assertThat(cluster.data()).isEqualTo(before);
   }
 
@@ -87,24 +87,52 @@ final class ClientPauseTest {
     pause.begin(api);
     cluster.onWrite(FIRST, _ -> Optional.empty());
 
-    assertThat(pause.end(api)).containsExactly(FIRST);
+    assertThat(pause.end(api).stuckLimits()).containsExactly(FIRST);
 
     assertThat(rates()).containsExactly(0.0001, 20.0);
     assertThat(ClientPause.find(api)).as("for the next try").isPresent();
   }
 
   @Test
-  void pauseOfAnOlderVersionIsFoundAndNamed() throws Exception {
+  void pauseOfVersion01IsEnded() throws Exception {
     cluster.data().put(ADDED, Json.of("path", "", "rate", 0.0001));
     cluster
         .data()
         .put(
             CONFIG,
             Json.of("rate_limit_exempt_paths", List.of("cubbyhole/vault-snapshot", CONFIG, ADDED)));
-    assertThat(PauseState.afterRestore(api).stuckLimits()).containsExactly(ADDED);
-
-    cluster.data().remove(ADDED);
+    assertThat(PauseState.afterRestore(api).mayBePaused()).isFalse();
+    assertThat(cluster.data()).doesNotContainKey(ADDED);
     assertThat(ClientPause.find(api)).isEmpty();
+  }
+
+  @Test
+  void serverWithoutLimitsForSinglePathsIsPaused() throws Exception {
+    PauseLimits.WAYS_OUT.keySet().forEach(path -> cluster.onWrite(path, _ -> Optional.empty()));
+    ClientPause pause = pause("ann");
+
+    pause.begin(api);
+    pause.requireIntact(api);
+
+    assertThat(rates()).containsOnly(0.0001);
+    assertThat(pause.end(api).mayBePaused()).isFalse();
+    assertThat(cluster.data()).isEqualTo(before);
+  }
+
+  @Test
+  void quotasThatOthersWriteAreNoticedAndKept() throws Exception {
+    ClientPause pause = pause("ann");
+    pause.begin(api);
+    cluster.data().put(FIRST, Json.of("path", "first/", "rate", 11));
+    cluster.data().remove(SECOND);
+    cluster.data().get(CONFIG).getAsJsonArray("rate_limit_exempt_paths").add("other/path");
+
+    assertThatThrownBy(() -> pause.requireIntact(api)).hasMessageContaining("That change stays");
+    pause.end(api);
+
+    assertThat(rates()).containsExactly(11.0);
+    assertThat(Json.texts(cluster.data().get(CONFIG), "rate_limit_exempt_paths"))
+        .containsExactly("own/path", "other/path");
   }
 
   @Test

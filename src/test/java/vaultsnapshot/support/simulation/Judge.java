@@ -284,8 +284,8 @@ public record Judge(
                   .anyMatch(other -> isSame(old, other) && !to.containsKey(other.id()));
       return hasLostAnEnd ? hasUnlinkedNamesake(old) : !isRepaired && !isSame(old, result);
     }
-    if (damaged == null && result != null && now.containsKey(id) && now.get(id).lacksValue()) {
-      // Only settings were written later, and those that the secret didn't have can stay.
+    if (damaged == null && result != null && now.containsKey(id) && old.kind() == Kind.SECRET) {
+// Settings that were written later, and that the secret didn't have, can stay.
       return !result.fields().entrySet().containsAll(old.fields().entrySet());
     }
     if (result == null || damaged == null) {

@@ -89,7 +89,9 @@ public final class SystemItems implements ApiItems {
     if (source.engine.namespace().isEmpty()) {
       records.putIfAbsent(QUOTA_SETTINGS, defaults);
     }
-    boolean isFromPause = ClientPause.isIn(records.getOrDefault(QUOTA_SETTINGS, Json.of()));
+    boolean isFromPause =
+        ClientPause.isIn(records.getOrDefault(QUOTA_SETTINGS, Json.of()))
+            || records.keySet().stream().anyMatch(key -> key.startsWith(Quotas.OF_PAUSE));
     for (Map.Entry<String, JsonObject> record : records.entrySet()) {
       String name = record.getKey().replaceFirst("^password_policy/", "policies/password/");
       if (name.startsWith("quotas/") && isFromPause) {

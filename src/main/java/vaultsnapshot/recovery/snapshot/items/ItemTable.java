@@ -126,6 +126,7 @@ public final class ItemTable {
                         "sys/seal-status",
                         "sys/unseal"))),
         noise("quotas/default_rate_limit_exempt_paths_toggle", BOOKKEEPING),
+        noise(Quotas.OF_PAUSE + ".*", "rate limit quotas"),
         json("quotas/[^/]+/.+", "$0")
             .shows("rate mount_path namespace_path role")
             .showsDurations("interval block_interval")

@@ -8,6 +8,9 @@ public final class Quotas {
   /** Their folder below {@code sys/}, in the API and in the storage. */
   public static final String FOLDER = "quotas/rate-limit/";
 
+  /** The names of the quotas that a pause adds begin like this. */
+  public static final String OF_PAUSE = FOLDER + "vault-snapshot-pause";
+
   private Quotas() {}
 
   /** Returns what a quota limits, as the API has it. */

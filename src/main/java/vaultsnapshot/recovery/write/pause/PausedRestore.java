@@ -5,6 +5,8 @@ import java.io.InterruptedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -12,9 +14,11 @@ import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.tasks.Step;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
@@ -44,6 +48,9 @@ public final class PausedRestore {
 
   /** The time for checking and lowering one of the cluster's own limits. */
   private static final Duration LIMIT_TIME = Duration.ofMillis(50);
+
+  /** For what the cluster has written since the plan, and for what comes back. */
+  private static final long SPARE_BYTES = 32L << 20;
 
   private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
@@ -89,6 +96,7 @@ public final class PausedRestore {
     Polling serverTime;
     String tokenName;
     try {
+      requireSpace(options);
       tokenName = ClientPause.checkToken(beforePause, plan.cluster().limits());
       serverTime = awaitStart();
     } catch (IOException | InterruptedException failure) {
@@ -124,6 +132,28 @@ public final class PausedRestore {
     return new PauseResult(effect, failure, end, length, activity);
   }
 
+  /** The pause writes the backup, and has the fresh and the merged snapshot in temporary files. */
+  private void requireSpace(Options options) throws IOException {
+    long size = plan.cluster().sizeBytes();
+    Path folder = options.backup().toAbsolutePath().resolveSibling("");
+    boolean isSameDisk =
+        Files.getAttribute(folder, "unix:dev")
+            .equals(Files.getAttribute(options.temporaryFolder(), "unix:dev"));
+    requireSpace(
+        folder, isSameDisk ? 3 * size : size, "Free some, or run the command in another folder");
+    requireSpace(options.temporaryFolder(), 2 * size, "Free some, or set TMPDIR to another folder");
+  }
+
+  private static void requireSpace(Path folder, long bytes, String remedy)
+      throws ExplainedException {
+    long free = folder.toFile().getUsableSpace();
+    if (free < bytes + SPARE_BYTES) {
+      throw new ExplainedException(
+          "The pause needs %s of disk space in %s, but only %s are free. %s."
+              .formatted(Amounts.size(bytes + SPARE_BYTES), folder, Amounts.size(free), remedy));
+    }
+  }
+
   /** Waits for a good moment, while the clients still work. Returns the server's clock. */
   private Polling awaitStart() throws IOException, InterruptedException {
     checkCluster();
@@ -139,7 +169,9 @@ public final class PausedRestore {
       // Counting starts with an interval, and clients shouldn't have to wait for that.
       serverTime = ServerClock.exact(beforePause, time);
       Duration lead =
-          PauseSchedule.LEAD.plus(LIMIT_TIME.multipliedBy(plan.cluster().limits().limits().size()));
+          PauseSchedule.LEAD.plus(
+              LIMIT_TIME.multipliedBy(
+                  plan.cluster().limits().limits().size() + ClientPause.ADDED_WAYS_OUT));
       time.pause().pause(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
       requirePlannedLimits();
     }
@@ -179,9 +211,7 @@ public final class PausedRestore {
           look.startCounting();
         }
         LastLook.Baseline snapshot = takeSnapshot(options, merged, tick);
-        if (!pause.isStored(cluster.data("").within(ANSWER_LIMIT))) {
-          throw new ExplainedException("Another command has ended the pause. Run this one again.");
-        }
+        pause.requireIntact(cluster.data("").within(ANSWER_LIMIT));
         Step lastLook = () -> requireQuiet(look.since(snapshot), despiteWrites);
         restore.apply(() -> new HeldBackEnd(merged, tick, lastLook), merged.sizeBytes(), false);
         restore.requireActiveNode();
@@ -218,6 +248,13 @@ public final class PausedRestore {
     try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
       plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
       file.force(true);
+    } catch (ClosedByInterruptException | ExplainedException | FileSystemException known) {
+      throw known;
+    } catch (IOException refused) {
+      throw new ExplainedException(
+          "The backup %s can't be written: %s. Run the command in another folder."
+              .formatted(backup, Failures.message(refused)),
+          refused);
     }
   }
 
@@ -243,7 +280,7 @@ public final class PausedRestore {
         polling.pause().pause(wait);
         ActiveNode active =
             cluster.within(RESTORE_START).vault().findActiveNode(plan.target().addresses());
-        return PauseState.afterEnding(pause, cluster.at(active).data("").within(ANSWER_LIMIT));
+        return pause.end(cluster.at(active).data("").within(ANSWER_LIMIT));
       } catch (InterruptedException again) {
         listener.reached(Stage.ENDING_PAUSE_FIRST);
         limit = time.clock().instant().plus(INTERRUPTED_LIMIT);

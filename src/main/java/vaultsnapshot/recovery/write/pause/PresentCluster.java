@@ -13,13 +13,15 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  *
  * @param limits as they were before the snapshot, so that each later change is noticed
  * @param downloadTime how long the cluster needed to send the snapshot
+ * @param sizeBytes the size of the snapshot without compression
  */
 public record PresentCluster(
     VaultSession session,
     TargetCluster target,
     RateLimits limits,
     Engines engines,
-    Duration downloadTime) {
+    Duration downloadTime,
+    long sizeBytes) {
 
   public OpenSnapshot snapshot() {
     return engines.snapshot();

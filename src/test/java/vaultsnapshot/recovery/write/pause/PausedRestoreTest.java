@@ -52,6 +52,7 @@ final class PausedRestoreTest {
   private volatile Duration pausedFor = Duration.ZERO;
   private byte[] archive = OpenableSnapshots.read("snapshot.snap");
   private Duration downloadTime = Duration.ZERO;
+  private long sizeBytes;
 
   @BeforeAll
   static void readTime() throws Exception {
@@ -82,6 +83,17 @@ final class PausedRestoreTest {
     runFor(Duration.ofSeconds(60));
     actions.put(Stage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
     assertThat(run(plan, false).length()).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(30));
+  }
+
+  @Test
+  void fullDiskIsNoticedBeforeThePause() throws Exception {
+    sizeBytes = folder.toFile().getUsableSpace();
+
+    PauseResult result = run(false);
+
+    assertThatThrownBy(result::requireSuccess)
+        .hasMessageContainingAll("disk space", folder.toString());
+    assertThat(stages).isEmpty();
   }
 
   /** Another thread writes the backup. */
@@ -367,7 +379,8 @@ final class PausedRestoreTest {
             cluster.target(),
             RateLimits.read(cluster.session().data("")),
             new Engines(present),
-            downloadTime),
+            downloadTime,
+            sizeBytes),
         older,
         new PauseContent(List.of(gone), Set.of(), Map.of(), List.of(), List.of()),
         cluster.time());

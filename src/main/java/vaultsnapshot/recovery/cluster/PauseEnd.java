@@ -1,0 +1,121 @@
+package vaultsnapshot.recovery.cluster;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.DataApi;
+
+/**
+ * The writes that end a pause. They follow from the limits that the cluster has now, so what others
+ * have written during the pause stays.
+ *
+ * @param steps in their order. The way out goes last, because the other requests need it
+ */
+public record PauseEnd(List<Step> steps) {
+  /** What happens to a limit, or to the quotas' configuration. */
+  public enum Action {
+    SET_BACK,
+    DELETE,
+    /** Its old rate is unknown, so it gets one that stops nobody. */
+    OPEN
+  }
+
+  /**
+   * One write.
+   *
+   * @param changes false if the active node has this already. The standbys of OpenBao need the
+   *     write even then, because they don't notice what a restore has brought back
+   */
+  public record Step(String path, Action action, JsonObject body, boolean changes) {
+    /** Leaves out the cluster's data. */
+    @Override
+    public String toString() {
+      return path;
+    }
+  }
+
+  /**
+   * @param own the limits from before the pause, if they are still known
+   * @param config the configuration without the pause, unless it is that already
+   */
+  static PauseEnd of(
+      Optional<RateLimits> own, Map<String, JsonObject> now, Optional<JsonObject> config) {
+    Set<String> paths = new TreeSet<>(now.keySet());
+    Set<String> waysOut = new TreeSet<>();
+    own.ifPresent(limits -> {
+      paths.addAll(PauseLimits.lowered(limits).keySet());
+      waysOut.addAll(PauseLimits.raised(limits).keySet());
+    });
+    paths.stream().filter(PauseLimits::isAddedWayOut).forEach(waysOut::add);
+    paths.removeAll(waysOut);
+    List<Step> steps = new ArrayList<>();
+    paths.forEach(path -> stepFor(path, own, now).ifPresent(steps::add));
+    config.ifPresent(body -> steps.add(new Step(RateLimits.CONFIG, Action.SET_BACK, body, true)));
+    // The limit for the quotas themselves is needed until the end.
+    waysOut.stream()
+        .sorted(
+            Comparator.comparing(path ->
+                Json.text(now.getOrDefault(path, Json.of()), "path")
+                    .orElse("")
+                    .startsWith("sys/quotas/")))
+        .forEach(path -> stepFor(path, own, now).ifPresent(steps::add));
+    return new PauseEnd(List.copyOf(steps));
+  }
+
+  private static Optional<Step> stepFor(
+      String path, Optional<RateLimits> own, Map<String, JsonObject> now) {
+    JsonObject present = now.get(path);
+    if (PauseLimits.isAdded(path)) {
+      return Optional.of(new Step(path, Action.DELETE, Json.of(), present != null));
+    }
+    if (present == null) {
+      return Optional.empty();
+    }
+    boolean isOfPause = PauseLimits.isLowered(present) || PauseLimits.isRaised(present);
+    if (own.isEmpty()) {
+      return Optional.of(new Step(path, Action.OPEN, PauseLimits.raise(present), true))
+          .filter(_ -> isOfPause);
+    }
+    return Optional.ofNullable(own.get().limits().get(path))
+        .map(old -> new Step(path, Action.SET_BACK, isOfPause ? old : present, isOfPause));
+  }
+
+  /** Makes the writes. If a limit still stops clients, the way out stays for the next try. */
+  PauseState run(DataApi api) throws IOException, InterruptedException {
+    List<String> stuck = new ArrayList<>();
+    List<String> opened = new ArrayList<>();
+    for (Step step : steps) {
+      boolean isWayOut =
+          step.path().equals(RateLimits.CONFIG) || PauseLimits.isAddedWayOut(step.path());
+      if (isWayOut && !stuck.isEmpty()) {
+        break;
+      }
+      if (Task.unlessRefused(() -> write(api, step)).isEmpty() && step.changes()) {
+        stuck.add(step.path());
+      } else if (step.action() == Action.OPEN) {
+        opened.add(step.path());
+      }
+    }
+    return new PauseState(
+        stuck.isEmpty() ? PauseState.Clients.PAUSE_ENDED : PauseState.Clients.MAY_BE_PAUSED,
+        stuck,
+        opened);
+  }
+
+  private static boolean write(DataApi api, Step step) throws IOException, InterruptedException {
+    if (step.action() == Action.DELETE) {
+      api.delete(step.path());
+    } else {
+      RateLimits.write(api, step.path(), step.body());
+    }
+    return true;
+  }
+}

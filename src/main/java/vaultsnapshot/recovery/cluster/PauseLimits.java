@@ -1,0 +1,124 @@
+package vaultsnapshot.recovery.cluster;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
+
+/**
+ * The rate limits that a cluster has during a pause. Their names and rates show which ones a pause
+ * has written, also if nothing else is left of it.
+ */
+final class PauseLimits {
+  /**
+   * The global limit, for a cluster that has none. The names of the other added ones continue it.
+   */
+  static final String GLOBAL = "sys/" + Quotas.OF_PAUSE;
+
+  private static final double LOWEST_RATE = 0.0001;
+  private static final long DAY_SECONDS = 86_400;
+  private static final double HIGHEST_RATE = 1_000_001;
+
+  /**
+   * What ending a pause needs, by the names of the limits that keep it open. Each write of the
+   * quotas' configuration can clear the exempt paths. A limit on all of {@code sys/} would let
+   * clients write.
+   */
+  static final Map<String, String> WAYS_OUT =
+      new TreeMap<>(
+          Map.of(
+              GLOBAL + "-quotas", "sys/quotas/*",
+              GLOBAL + "-health", "sys/health",
+              GLOBAL + "-leader", "sys/leader",
+              GLOBAL + "-seal-status", "sys/seal-status",
+              GLOBAL + "-token", "auth/token/lookup-self"));
+
+  private PauseLimits() {}
+
+  /** Returns the limits that keep the way out open. A server refuses a second one for a path. */
+  static Map<String, JsonObject> raised(RateLimits own) {
+    Map<String, JsonObject> raised = new TreeMap<>();
+    WAYS_OUT.forEach((name, path) -> {
+      if (own.limits().values().stream().noneMatch(limit -> pathOf(limit).equals(path))) {
+        raised.put(name, raise(Json.of("path", path)));
+      }
+    });
+    own.limits()
+        .forEach((name, limit) -> {
+          if (isOnWayOut(limit)) {
+            raised.put(name, raise(limit));
+          }
+        });
+    return raised;
+  }
+
+  /** Returns the limits that stop the clients. */
+  static Map<String, JsonObject> lowered(RateLimits own) {
+    Map<String, JsonObject> lowered = new TreeMap<>();
+    own.limits()
+        .forEach((name, limit) -> {
+          if (!isOnWayOut(limit)) {
+            lowered.put(name, lower(limit));
+          }
+        });
+    if (own.limits().values().stream().noneMatch(limit -> pathOf(limit).isEmpty())) {
+      lowered.put(GLOBAL, lower(Json.of()));
+    }
+    return lowered;
+  }
+
+  static JsonObject raise(JsonObject own) {
+    JsonObject limit = own.deepCopy();
+    limit.addProperty("rate", HIGHEST_RATE);
+    limit.addProperty("interval", 1);
+    limit.addProperty("block_interval", 0);
+    return limit;
+  }
+
+  private static JsonObject lower(JsonObject own) {
+    JsonObject limit = own.deepCopy();
+    limit.addProperty("rate", LOWEST_RATE);
+    limit.addProperty("interval", DAY_SECONDS);
+    // Without a block, Vault forgets an address after four minutes, and lets it pass once more.
+    // Each change of a limit lifts its blocks.
+    limit.addProperty("block_interval", DAY_SECONDS);
+    if (pathOf(limit).isEmpty() && limit.has("inheritable")) {
+      // Otherwise it doesn't apply to namespaces.
+      limit.addProperty("inheritable", true);
+    }
+    return limit;
+  }
+
+  /** Returns whether only a pause creates a limit with this name. */
+  static boolean isAdded(String name) {
+    return name.equals(GLOBAL) || isAddedWayOut(name);
+  }
+
+  static boolean isAddedWayOut(String name) {
+    return WAYS_OUT.containsKey(name);
+  }
+
+  static boolean isLowered(JsonObject limit) {
+    return hasRate(limit, LOWEST_RATE)
+        && Json.wholeNumber(limit, "interval").equals(Optional.of(DAY_SECONDS));
+  }
+
+  static boolean isRaised(JsonObject limit) {
+    return hasRate(limit, HIGHEST_RATE);
+  }
+
+  private static boolean hasRate(JsonObject limit, double rate) {
+    return new JsonPrimitive(rate).equals(limit.get("rate"));
+  }
+
+  private static boolean isOnWayOut(JsonObject limit) {
+    return WAYS_OUT.containsValue(pathOf(limit)) || pathOf(limit).startsWith("sys/quotas/");
+  }
+
+  private static String pathOf(JsonObject limit) {
+    return Json.text(limit, "path").orElse("");
+  }
+}
