@@ -43,4 +43,8 @@ public final class BackupOptions {
                     object.key(),
                     Amounts.size(object.sizeBytes())));
   }
+
+  boolean json() {
+    return json;
+  }
 }

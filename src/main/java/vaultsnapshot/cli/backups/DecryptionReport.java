@@ -36,7 +36,10 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
     }
     printCount(context, entries.decrypted(), "decrypted");
     printCount(context, entries.locked(), "not decrypted, in namespaces with their own keys");
-    printCount(context, entries.unencrypted(), "stored unencrypted by the cluster");
+    printCount(
+        context,
+        entries.unencrypted(),
+        "that the server reads before it is unsealed, such as the seal's settings");
     context.print(verdict());
   }
 

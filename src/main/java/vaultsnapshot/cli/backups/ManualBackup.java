@@ -27,14 +27,17 @@ import vaultsnapshot.core.telemetry.Log;
 
 /** Takes a backup from the command line, with the user's own token and AWS credentials. */
 public final class ManualBackup {
+  /** What goes to standard error. */
+  public enum Output {
+    NOTHING,
+    WARNINGS,
+    JSON_LOG
+  }
+
   private ManualBackup() {}
 
-  /**
-   * Takes a backup now and stores it with {@code label} in its name.
-   *
-   * @param quiet whether to print no log lines to standard error
-   */
-  public static Receipt take(CommandContext context, String label, boolean quiet)
+  /** Takes a backup now and stores it with {@code label} in its name. */
+  public static Receipt take(CommandContext context, String label, Output output)
       throws InvalidInputException, BackupException, InterruptedException {
     Environment environment = context.environmentWithToken();
     Settings settings = Settings.read(environment);
@@ -47,6 +50,7 @@ public final class ManualBackup {
               "which stores the snapshot in the bucket of that cluster's stack.");
     }
     environment.problems().throwIfAny("Settings");
+    boolean quiet = output == Output.NOTHING;
     Instant deadline = Deadlines.transfer();
     try (S3Client s3 = CatalogConnection.connect(context, settings.storage());
         ProgressLine progress = new ProgressLine(context)) {
@@ -61,9 +65,9 @@ public final class ManualBackup {
               _ -> secret,
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
               PartBuffers.forHeap(),
-              context.terminal()
-                  ? Log.toPeople(log, context.clock())
-                  : Log.to(log, context.clock()),
+              output == Output.JSON_LOG
+                  ? Log.to(log, context.clock())
+                  : Log.toPeople(log, context.clock()),
               progress,
               context.clock(),
               Thread::sleep,

@@ -19,7 +19,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "  vault-snapshot snapshot --cluster production --label before-upgrade"
     },
     description =
-        "You need VAULT_ADDR, a token, and --cluster or SNAPSHOT_BUCKET and CLUSTER_NAME. The result is on standard output. A terminal also shows the progress and warnings. Without a terminal, the log is on standard error, as JSON.")
+        "You need VAULT_ADDR, a token, and --cluster or SNAPSHOT_BUCKET and CLUSTER_NAME. The result is on standard output. Warnings are on standard error. With --json and no terminal, the whole log is there, as JSON.")
 public final class SnapshotCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -34,7 +34,11 @@ public final class SnapshotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InvalidInputException, BackupException, InterruptedException {
     formerOptions.refuseSecretFile();
-    options.print(context, ManualBackup.take(context, options.label(), false));
+    ManualBackup.Output output =
+        options.json() && !context.terminal()
+            ? ManualBackup.Output.JSON_LOG
+            : ManualBackup.Output.WARNINGS;
+    options.print(context, ManualBackup.take(context, options.label(), output));
     return ExitCode.SUCCESS;
   }
 }

@@ -4,18 +4,23 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.inspect.DiffTexts.Interval;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -85,6 +90,8 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
+  @Spec private @Nullable CommandSpec spec;
+
   public DiffCommand(CommandContext context) {
     this.context = context;
   }
@@ -98,6 +105,8 @@ public final class DiffCommand implements Callable<Integer> {
               ? "a snapshot and --since can't be used together"
               : "nothing to compare. Name one or two snapshots, or add --since TIME");
     }
+    FutureTime.refuseAsStart(
+        context, since.isPresent() ? "--since" : "FROM", from.orElseGet(this::typedSince));
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context)) {
       if (since.isPresent()) {
         return history(since.get(), unsealer);
@@ -109,6 +118,10 @@ public final class DiffCommand implements Callable<Integer> {
       new DiffTexts(context, scope(), json).printChanges(interval, from.orElseThrow());
       return ExitCode.SUCCESS;
     }
+  }
+
+  private String typedSince() {
+    return Objects.requireNonNull(spec).findOption("--since").originalStringValues().getLast();
   }
 
   private Scope scope() {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.selection.UncoveredTime;
@@ -33,6 +34,9 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
   private static final int MAX_ALIGNED = 48;
 
   private static final int MAX_LISTED = 20;
+
+  /** With more changes, a command names their folder. */
+  private static final int MAX_TYPED = 3;
 
   /**
    * Two compared snapshots.
@@ -142,6 +146,34 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
           "Warning: Changes can be missing, because %s couldn't be read. The lines above say why."
               .formatted(Amounts.count(leftOut.size(), "snapshot")));
     }
+    if (withLines) {
+      intervals.reversed().stream()
+          .flatMap(interval -> recovery(interval).stream())
+          .findFirst()
+          .ifPresent(context::note);
+    }
+  }
+
+  /** Returns the command that takes back what was changed or deleted in an interval. */
+  private Optional<String> recovery(Interval interval) {
+    List<String> paths =
+        interval.diff().changes().stream()
+            .filter(change -> change.kind() != Kind.ADDED)
+            .map(Change::path)
+            .toList();
+    if (paths.isEmpty()) {
+      return Optional.empty();
+    }
+    String words =
+        (paths.size() <= MAX_TYPED ? paths : List.of(scope.path().replaceFirst("/?$", "/")))
+            .stream().map(Printable::shellWord).collect(Collectors.joining(" "));
+    return Optional.of(
+        "To take back the last change, until %s, run:\n  vault-snapshot recover %s --snapshot %s --overwrite%s"
+            .formatted(
+                interval.until(),
+                words,
+                Printable.shellWord(interval.from()),
+                context.sharedOptions()));
   }
 
   /** A mistyped path or a forgotten variable mustn't look as if nothing had happened. */

@@ -23,6 +23,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.restore.InstalledServer;
 import vaultsnapshot.recovery.restore.ServerVariables;
@@ -158,7 +159,7 @@ public final class OpenCommand implements Callable<Integer> {
           context.note("Waiting until the server has loaded the snapshot.");
           RewriteReport report =
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
-          RestoreTexts.report(report).lines().forEach(context::note);
+          RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
               "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
           String time = selected.takenAt().map(", %s,"::formatted).orElse("");

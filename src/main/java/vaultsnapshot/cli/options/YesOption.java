@@ -20,6 +20,10 @@ public final class YesOption {
     private boolean yes;
   }
 
+  public boolean isGiven() {
+    return yes;
+  }
+
   /** Asks the final question, unless the option has answered it. */
   public boolean confirms(CommandContext context, String question)
       throws IOException, InterruptedException {

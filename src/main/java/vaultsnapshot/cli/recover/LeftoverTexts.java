@@ -72,7 +72,10 @@ record LeftoverTexts(
       case TRIMMED ->
           "its versions before %s were trimmed, so it can't read what they have encrypted"
               .formatted(all);
-      case NAME_TAKEN -> "%s is in its old place".formatted(path);
+      case NAME_TAKEN ->
+          path.equals(show(leftover.item().path()))
+              ? "another one has its name now"
+              : "%s has its old name or path now".formatted(path);
       case ALIAS_TAKEN ->
           "it doesn't get its old alias, because an alias of %s is in the way".formatted(path);
       case CYCLE ->
@@ -101,7 +104,8 @@ record LeftoverTexts(
           "doesn't get its old %s back, unless you add --old-credentials %s"
               .formatted(all, word(leftover.item().path()));
       case LINK_LEFT_OUT ->
-          "its link to %s is left out, because that is gone or not chosen".formatted(path);
+          "its link to %s is left out, because that is gone, or you haven't chosen it"
+              .formatted(path);
       case ALREADY_DELETED ->
           "was already deleted before the accident; 'recover' brings back its versions";
       case EXPIRED ->

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
@@ -29,6 +31,8 @@ import vaultsnapshot.recovery.write.pause.PausedRestore;
  * and its last lines.
  */
 final class PauseStep {
+  private static final int MAX_NAMED = 3;
+
   private final CommandContext context;
 
   @Option(
@@ -64,6 +68,16 @@ final class PauseStep {
    */
   void confirm(TargetCluster target, String purpose) throws IOException, InterruptedException {
     HostConfirmation.require(context, target, confirmed, purpose, Optional.empty());
+  }
+
+  /** On a terminal, a wrong {@code --confirm} must show before the key holders are called. */
+  void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
+    if (confirmed.isPresent() && context.terminal()) {
+      Optional<TargetCluster> target = Task.unlessRefused(() -> TargetCluster.read(access.logIn()));
+      if (target.isPresent()) {
+        confirm(target.get(), "");
+      }
+    }
   }
 
   /**
@@ -124,15 +138,22 @@ final class PauseStep {
   private void namePaths(
       PauseCheck check, PauseResult result, Set<String> broken, boolean namesOnlyProblems) {
     String lost = result.hasLostWrites() ? ", but other writes may be lost" : "";
+    List<String> lines = new ArrayList<>();
     check
         .problems()
         .forEach((path, problems) -> {
           if (!problems.isEmpty() || broken.contains(path)) {
-            context.print("%s is back, but doesn't work yet.".formatted(Printable.line(path)));
+            lines.add("%s is back, but doesn't work yet.".formatted(Printable.line(path)));
           } else if (!namesOnlyProblems) {
-            context.print("Recovered %s%s.".formatted(Printable.line(path), lost));
+            lines.add("Recovered %s%s.".formatted(Printable.line(path), lost));
           }
         });
+    // The problems follow, and each names its path.
+    if (!namesOnlyProblems || lines.size() <= MAX_NAMED) {
+      lines.forEach(context::print);
+    } else {
+      context.print("%d items are back, but don't work yet.".formatted(lines.size()));
+    }
   }
 
   private void nameProblems(PauseCheck check, PausePlan plan, PauseResult result) {

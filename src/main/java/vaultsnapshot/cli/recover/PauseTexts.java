@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.restore.WarningTexts;
+import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -69,7 +70,7 @@ final class PauseTexts {
             Printable.line(
                 "The standbys use the recovered %s only after you restart and unseal them, one at a time: %s"
                     .formatted(
-                        String.join(", ", items),
+                        Problems.firstOf(items, ", "),
                         String.join(", ", plan.target().standbys().keySet()))));
   }
 

@@ -1,7 +1,9 @@
 package vaultsnapshot.cli.recover;
 
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Folding;
 
 /** The options for the plan of {@code recover} and {@code undo}. */
 final class PlanOptions {
@@ -15,7 +17,17 @@ final class PlanOptions {
     return dryRun;
   }
 
-  FolderCounts folders(CommandContext context) {
-    return all || context.layouts().out().isPlain() ? FolderCounts.NEVER : FolderCounts.IF_LONG;
+  /** Returns whether the output is for a script, or the user has asked for each item. */
+  boolean listsAll(CommandContext context) {
+    return all || context.layouts().out().isPlain();
+  }
+
+  /** Returns the folding with which a text takes at most so many lines of a terminal. */
+  Folding folding(CommandContext context, int lines, Function<Folding, String> text) {
+    return all ? Folding.NONE : Folding.toFit(context.layouts().out(), lines, text);
+  }
+
+  String fit(CommandContext context, int lines, Function<Folding, String> text) {
+    return text.apply(folding(context, lines, text));
   }
 }

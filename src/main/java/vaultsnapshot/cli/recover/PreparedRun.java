@@ -3,8 +3,11 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
-import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.recover.Recovery;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
@@ -20,10 +23,15 @@ import vaultsnapshot.recovery.write.pause.PausePlan;
  * @param pause nothing if there is none, or if an obstacle stops the run
  */
 record PreparedRun(
-    ClusterAccess access, TemporarySnapshot file, RecoveryPlan plan, Optional<PausePlan> pause) {
+    ClusterAccess access,
+    PlanOptions options,
+    TemporarySnapshot file,
+    RecoveryPlan plan,
+    Optional<PausePlan> pause) {
   /** Compares the snapshot with the cluster, and changes nothing. */
   static PreparedRun of(
       ClusterAccess access,
+      PlanOptions options,
       RecoveryRequest request,
       TemporarySnapshot file,
       OpenSnapshot snapshot,
@@ -35,6 +43,7 @@ record PreparedRun(
     boolean pauses = plan.needsPause() && plan.obstacles().isEmpty();
     return new PreparedRun(
         access,
+        options,
         file,
         plan,
         pauses
@@ -43,12 +52,12 @@ record PreparedRun(
   }
 
   /** Writes the plan, and says what didn't come back. Returns whether everything did, and works. */
-  boolean write(PauseStep step, FolderCounts folders) throws IOException, InterruptedException {
+  boolean write(PauseStep step) throws IOException, InterruptedException {
     // The pause comes first, because aliases need their login methods, and the pause needs the rate
     // limits as they were in the plan.
-    boolean complete = pause.isEmpty() || writeInPause(step, folders);
+    boolean complete = pause.isEmpty() || writeInPause(step);
     if (plan.writes().isEmpty()) {
-      String remaining = RecoverTexts.remaining(plan);
+      String remaining = fit(folding -> RecoverTexts.remaining(plan, folding));
       if (pause.isPresent() && !remaining.isEmpty()) {
         access.context().print(remaining);
       }
@@ -61,14 +70,13 @@ record PreparedRun(
     if (result.interrupted()) {
       throw new InterruptedException("Interrupted. " + RecoverTexts.rest(plan, result));
     }
-    access.context().print(RecoverTexts.result(plan, result, folders));
+    access.context().print(fit(folding -> RecoverTexts.result(plan, result, folding)));
     return reportFailures(result.failures(), RecoverTexts.rest(plan, result)) && complete;
   }
 
   /** Scripts read a line for each path. On a terminal, a number says the same. */
-  private boolean writeInPause(PauseStep step, FolderCounts folders)
-      throws IOException, InterruptedException {
-    boolean onlyCounts = folders == FolderCounts.IF_LONG && plan.paused().size() > 1;
+  private boolean writeInPause(PauseStep step) throws IOException, InterruptedException {
+    boolean onlyCounts = !options.listsAll(access.context()) && plan.paused().size() > 1;
     boolean works =
         step.run(
             access.logIn(),
@@ -94,16 +102,26 @@ record PreparedRun(
   }
 
   private boolean reportFailures(Map<String, String> failures, String advice) {
-    CommandContext context = access.context();
-    if (!failures.isEmpty()) {
-      context.fail((RecoverTexts.failures(failures) + "\n" + advice).strip());
-    }
-    if (!plan.problems().isEmpty()) {
-      context.fail(RecoverTexts.problems(plan));
-    }
-    if (!plan.obstacles().isEmpty()) {
-      context.fail(RecoverTexts.obstacles(plan.obstacles()));
+    String text =
+        fit(folding ->
+            Stream.of(
+                    failures.isEmpty()
+                        ? ""
+                        : (RecoverTexts.failures(failures, folding) + "\n" + advice).strip(),
+                    plan.problems().isEmpty() ? "" : RecoverTexts.problems(plan, folding),
+                    plan.obstacles().isEmpty()
+                        ? ""
+                        : RecoverTexts.obstacles(plan.obstacles(), folding))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("\n")));
+    if (!text.isEmpty()) {
+      access.context().fail(text);
     }
     return failures.isEmpty() && plan.problems().isEmpty();
+  }
+
+  /** What came back and what didn't share the screen. */
+  private String fit(Function<Folding, String> text) {
+    return options.fit(access.context(), Folding.RESULT_LINES / 2, text);
   }
 }

@@ -20,8 +20,10 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.Selection;
@@ -133,6 +135,11 @@ public final class RecoverCommand implements Callable<Integer> {
       ClientPause.requireNone(access.api().in(""));
       // An expired token must show before the user enters unseal keys.
       LiveEngine.find(access.api(), all.getFirst().target());
+      if (whole && context.terminal()) {
+        VaultSession session = access.logIn();
+        ClientPause.checkToken(session, RateLimits.read(session.data("")));
+      }
+      pause.checkConfirmation(access);
       RecoveryRequest request =
           new RecoveryRequest(
               access.api(),
@@ -143,8 +150,18 @@ public final class RecoverCommand implements Callable<Integer> {
                   oldCredentials ? typed.stream().map(access::complete).toList() : List.of()),
               version,
               permissions());
+      // A script has its keys at hand, and gets this refusal with the exit code 3.
+      if (context.terminal()
+          && target.isPresent()
+          && all.getFirst().isCopy()
+          && all.getFirst().path().startsWith("auth/")) {
+        throw new InvalidInputException(
+            "--to",
+            "doesn't work for login methods, whose items come back only at their old paths");
+      }
       RecoverDialog dialog = new RecoverDialog(access, pause, planOptions, yes);
-      try (SnapshotSearch search = SnapshotSearch.of(dialog, snapshot.argument(), cluster, whole)) {
+      try (SnapshotSearch search =
+          new SnapshotSearch(dialog, snapshot.argument(), cluster, whole)) {
         return search.recover(request) ? ExitCode.SUCCESS : ExitCode.FAILED;
       }
     }
@@ -163,6 +180,14 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     if (target.isPresent() && all.size() > 1) {
       throw new InvalidInputException("--to", "needs a single PATH");
+    }
+    if (whole && (target.isPresent() || version.isPresent())) {
+      throw new InvalidInputException(
+          "--whole",
+          "brings an engine back as it was, at its old path. Omit --to and --secret-version");
+    }
+    if (version.isPresent() && all.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
+      throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
     }
     if (oldCredentials && (paths.isEmpty() || !overwrite)) {
       throw new InvalidInputException(

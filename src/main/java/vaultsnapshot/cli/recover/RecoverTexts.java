@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
@@ -38,8 +40,8 @@ final class RecoverTexts {
   }
 
   /** Returns whole lines about the writes that concern access. No other list has these. */
-  static String access(RecoveryPlan plan, FolderCounts folders) {
-    Section section = Section.ofAccess(plan.access(), false).marking(plan.paused());
+  static String access(RecoveryPlan plan, Folding folding) {
+    Section section = Section.ofAccess(false).marking(plan.paused());
     plan.decisions()
         .forEach((path, decision) -> {
           if (plan.access().has(path)) {
@@ -47,13 +49,16 @@ final class RecoverTexts {
             section
                 .add(path, decision.action() == Action.ADD ? List.of("comes back") : List.of())
                 .add(path, remarks)
-                .add(path, plan.access().describe(path, folders == FolderCounts.NEVER));
+                .add(path, plan.access().describe(path, folding.showsAll()));
+            if (decision.difference().state() == Difference.State.LOSES_VALUE) {
+              section.markIrreversible(path);
+            }
           }
         });
-    return section.text(folders);
+    return section.text(folding);
   }
 
-  static String plan(RecoveryPlan plan, FolderCounts folders) {
+  static String plan(RecoveryPlan plan, Folding folding) {
     Map<String, Difference> missing = plan.items(Action.ADD);
     Map<String, Difference> replaced = plan.items(Action.REPLACE);
     missing.keySet().removeIf(plan.access()::has);
@@ -61,12 +66,17 @@ final class RecoverTexts {
     plan.pause()
         .engines()
         .forEach(engine -> missing.remove(plan.request().show(engine.fullPath())));
-    StringBuilder text = new StringBuilder(engines(plan, folders));
-    text.append(list("Missing in Vault", missing).marking(plan.paused()).text(folders))
-        .append(
-            list("Different, and will be replaced", replaced).marking(plan.paused()).text(folders))
-        .append(unchanged(plan, plan.items(Action.EXPIRES)))
-        .append(lost(plan.lostFields()))
+    StringBuilder text = new StringBuilder(engines(plan, folding));
+    Section replacing = list("Different, and will be replaced", replaced).marking(plan.paused());
+    replaced.forEach((path, difference) -> {
+      if (difference.state() == Difference.State.LOSES_VALUE) {
+        replacing.markIrreversible(path);
+      }
+    });
+    text.append(list("Missing in Vault", missing).marking(plan.paused()).text(folding))
+        .append(replacing.text(folding))
+        .append(unchanged(plan, plan.items(Action.EXPIRES), folding))
+        .append(lost(plan.lostFields(), folding))
         .append("The same: ")
         .append(plan.same());
     if (!plan.writesAnything()) {
@@ -81,39 +91,45 @@ final class RecoverTexts {
   }
 
   /** Returns whole lines about the engines that get items through the API. */
-  private static String engines(RecoveryPlan plan, FolderCounts folders) {
-    StringBuilder text = new StringBuilder();
+  private static String engines(RecoveryPlan plan, Folding folding) {
+    List<String> engines = new ArrayList<>();
     for (MissingEngine engine : plan.online().missingEngines()) {
-      text.append(
-          "Your token sees no secrets engine at %s. It will be enabled again, as with:\n  %s\n"
+      engines.add(
+          "Your token sees no secrets engine at %s. It will be enabled again, as with:\n  %s"
               .formatted(Printable.line(engine.shownPath()), engine.command()));
     }
     for (String path : plan.online().successors()) {
-      text.append(
-          "%s is another engine than in the snapshot. Your token sees the old one nowhere, so this one gets its items.\n"
+      engines.add(
+          "%s is another engine than in the snapshot. Your token sees the old one nowhere, so this one gets its items."
               .formatted(Printable.line(path)));
     }
-    return text + leftOut(plan, folders);
+    return lines(folding.first(engines)) + leftOut(plan, folding);
+  }
+
+  private static String lines(List<String> texts) {
+    return texts.stream().map(text -> text + "\n").collect(Collectors.joining());
   }
 
   /** Returns whole lines about what comes back in the pause. */
-  static String pause(RecoveryPlan plan, Instant takenAt) {
+  static String pause(RecoveryPlan plan, Instant takenAt, Folding folding) {
     StringBuilder text = new StringBuilder();
     if (!plan.pause().engines().isEmpty()) {
       text.append("These come back as a whole, as they were at %s:\n".formatted(takenAt));
     }
+    List<String> engines = new ArrayList<>();
     for (Engine engine : plan.pause().engines()) {
       String path = plan.request().show(engine.fullPath());
       List<String> remarks =
           Objects.requireNonNull(plan.decisions().get(path)).difference().remarks();
       String line =
-          "  %s (%s)%s"
+          "%s (%s)%s"
               .formatted(
                   path,
                   engine.mount().type(),
                   remarks.isEmpty() ? "" : ": " + String.join(", ", remarks));
-      text.append(Printable.line(line)).append('\n');
+      engines.add(Printable.line(line));
     }
+    folding.first(engines).forEach(line -> text.append("  ").append(line).append('\n'));
     text.append(wholeEngineWarnings(plan.pause().engines()));
     if (!plan.pause().items().isEmpty()) {
       text.append(
@@ -134,19 +150,24 @@ final class RecoverTexts {
         : text;
   }
 
+  static String offerOfOverwriting(RecoveryPlan plan) {
+    return "Vault has another value of %s now, and keeps no old version of it. Show the plan for replacing it?"
+        .formatted(subject(plan.needingOverwrite()));
+  }
+
   static String offerOfPause(RecoveryPlan plan) {
     return "Through Vault's API, these get new IDs, and what names the old ones stops working: %s\nA pause keeps the IDs. Vault's clients then get errors for a moment, and you need an administrator's token. Plan with a pause?"
         .formatted(Printable.line(Problems.firstOf(plan.withNewIds(), ", ")));
   }
 
-  static String problems(RecoveryPlan plan) {
+  static String problems(RecoveryPlan plan, Folding folding) {
     Map<String, String> reasons = new TreeMap<>();
     plan.problems().forEach((path, texts) -> reasons.put(path, String.join("\n", texts)));
-    return byReason("These should work, and won't: " + reasons.size(), reasons);
+    return byReason("These should work, and won't: " + reasons.size(), reasons, folding);
   }
 
-  static String obstacles(Map<String, String> obstacles) {
-    return byReason("Nothing was changed, because this is in the way:", obstacles);
+  static String obstacles(Map<String, String> obstacles, Folding folding) {
+    return byReason("Nothing was changed, because this is in the way:", obstacles, folding);
   }
 
   /** Returns all that the plan writes, for the question. */
@@ -161,20 +182,20 @@ final class RecoverTexts {
   }
 
   /** Repeats what still differs, after a recovery that wrote nothing through the API. */
-  static String remaining(RecoveryPlan plan) {
-    return (unchanged(plan, Map.of()) + lost(plan.lostFields())).strip();
+  static String remaining(RecoveryPlan plan, Folding folding) {
+    return (unchanged(plan, Map.of(), folding) + lost(plan.lostFields(), folding)).strip();
   }
 
   /** The last lines repeat what still differs. */
-  static String result(RecoveryPlan plan, RecoveryResult result, FolderCounts folders) {
+  static String result(RecoveryPlan plan, RecoveryResult result, Folding folding) {
     String earlier =
         "If something was lost before this snapshot was taken, choose an earlier one with --snapshot.";
     return "Recovered %s.\n%s%s%s"
         .formatted(
             (plan.needsPause() && plan.writes().size() > 1 ? "the other " : "")
                 + count(plan, result),
-            leftOut(plan, folders),
-            unchanged(plan, result.expiring()) + lost(result.lostFields()),
+            leftOut(plan, folding),
+            unchanged(plan, result.expiring(), folding) + lost(result.lostFields(), folding),
             plan.hasFolder() ? earlier : "")
         .strip();
   }
@@ -187,21 +208,22 @@ final class RecoverTexts {
             .formatted(count(plan, result));
   }
 
-  static String failures(Map<String, String> reasons) {
-    return byReason("Not recovered: " + reasons.size(), reasons);
+  static String failures(Map<String, String> reasons, Folding folding) {
+    return byReason("Not recovered: " + reasons.size(), reasons, folding);
   }
 
   /** Lists the paths. Those with the same reason stand together. */
-  private static String byReason(String title, Map<String, String> reasons) {
+  private static String byReason(String title, Map<String, String> reasons, Folding folding) {
     Map<String, List<String>> byReason = new TreeMap<>();
-    reasons.forEach(
-        (path, reason) -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(path));
-    StringBuilder text = new StringBuilder(title);
-    byReason.forEach((reason, paths) -> {
-      paths.forEach(path -> text.append("\n  ").append(Printable.line(path)));
-      text.append("\n    ").append(Printable.lines(reason).replace("\n", "\n    "));
-    });
-    return text.toString();
+    reasons.forEach((path, reason) ->
+        byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(Printable.line(path)));
+    List<String> groups = new ArrayList<>();
+    byReason.forEach((reason, paths) ->
+        groups.add(
+            String.join("\n  ", folding.first(paths))
+                + "\n    "
+                + Printable.lines(reason).replace("\n", "\n    ")));
+    return title + "\n  " + String.join("\n  ", folding.first(groups));
   }
 
   /**
@@ -236,35 +258,36 @@ final class RecoverTexts {
         : result.recovered() + " of " + Amounts.count(planned, "entry");
   }
 
-  private static String unchanged(RecoveryPlan plan, Map<String, Difference> expiring) {
+  private static String unchanged(
+      RecoveryPlan plan, Map<String, Difference> expiring, Folding folding) {
     return list("Different, and kept unless you add --overwrite", plan.items(Action.KEEP))
-            .text(FolderCounts.NEVER)
-        + list("The same, but Vault will delete them", expiring).text(FolderCounts.NEVER);
+            .text(folding)
+        + list("The same, but Vault will delete them", expiring).text(folding);
   }
 
-  private static String lost(Map<String, List<String>> fields) {
+  private static String lost(Map<String, List<String>> fields, Folding folding) {
     Section section = new Section("These parts don't come back:", false);
     fields.forEach((path, names) -> section.add(path, List.of(String.join(", ", names))));
-    return section.text(FolderCounts.NEVER);
+    return section.text(folding);
   }
 
-  private static String leftOut(RecoveryPlan plan, FolderCounts folders) {
-    StringBuilder text = new StringBuilder();
+  private static String leftOut(RecoveryPlan plan, Folding folding) {
+    List<String> losses = new ArrayList<>();
     plan.online()
         .losses()
         .forEach((engine, lost) ->
-            text.append(
-                "%s comes back without %s. In the snapshot's own cluster, --whole brings back everything, while the engine is still disabled or empty.\n"
+            losses.add(
+                "%s comes back without %s. In the snapshot's own cluster, --whole brings back everything, while the engine is still disabled or empty."
                     .formatted(Printable.line(engine), lost)));
-    return text
+    return lines(folding.first(losses))
         + paths(
                 "Not compared, because recovering them would pause Vault's clients. If 'diff' shows a change there, type its path, or add --exact:",
                 plan.online().uncompared())
-            .text(FolderCounts.NEVER)
+            .text(folding)
         + paths(
                 "Skipped, because they were already deleted in the snapshot. To recover one, type its path:",
                 plan.online().alreadyDeleted())
-            .text(folders);
+            .text(folding);
   }
 
   private static Section list(String title, Map<String, Difference> items) {

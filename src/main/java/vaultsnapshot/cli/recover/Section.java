@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.access.AccessChanges;
 
@@ -23,18 +23,15 @@ final class Section {
   /** With more characters, each remark after a colon gets a line. */
   private static final int MAX_REMARKS = 80;
 
-  /** Up to so many changes of access in a folder are always shown. */
-  private static final int MAX_UNFOLDED = 8;
+  /** Even the shortest list shows so many remarks of a path. */
+  private static final int MIN_REMARKS = 5;
 
   private final String title;
   private final boolean hasColumns;
   private final Map<String, Set<String>> remarks = new TreeMap<>();
   private final Map<String, List<String>> advice = new HashMap<>();
   private final Set<String> paused = new HashSet<>();
-
-  /** Which lines can be shortened to their folders. */
-  private Predicate<String> isFoldable =
-      path -> remarksOf(path).isEmpty() && !paused.contains(path);
+  private final Set<String> irreversible = new HashSet<>();
 
   Section(String title) {
     this(title, true);
@@ -48,17 +45,10 @@ final class Section {
     this.hasColumns = hasColumns;
   }
 
-  /**
-   * Returns the section that stands first. All its lines have remarks, so it folds the crowded
-   * folders.
-   */
-  static Section ofAccess(AccessChanges access, boolean hasColumns) {
-    Section section =
-        new Section(AccessChanges.HEADING + ". To leave one out, add --exclude PATH", hasColumns);
-    ToLongFunction<String> neighbours = access.neighbours();
-    section.isFoldable =
-        path -> neighbours.applyAsLong(path) > MAX_UNFOLDED && !section.advice.containsKey(path);
-    return section;
+  /** Returns the section that stands first. */
+  static Section ofAccess(boolean hasColumns) {
+    return new Section(
+        AccessChanges.HEADING + ". To leave one out, add --exclude PATH", hasColumns);
   }
 
   Section add(String path, Collection<String> more) {
@@ -72,45 +62,75 @@ final class Section {
     return this;
   }
 
+  /** Says that Vault loses the present value of a path for good. */
+  void markIrreversible(String path) {
+    irreversible.add(path);
+  }
+
   /** Sets the lines below a path. */
   void advise(String path, List<String> lines) {
     advice.put(path, lines);
-  }
-
-  boolean has(String path) {
-    return remarks.containsKey(path);
   }
 
   int size() {
     return remarks.size();
   }
 
-  /** Returns whole lines. Many paths can be shortened to their folders. */
-  String text(FolderCounts folders) {
-    FolderCounts.Summary summary =
-        folders.summarize(remarks.keySet().stream().filter(isFoldable).toList());
+  /** Returns whole lines. Too many paths are shortened to their folders, and counted. */
+  String text(Folding folding) {
+    if (remarks.isEmpty()) {
+      return "";
+    }
+    List<FolderGroup> groups = FolderGroup.of(remarks.keySet(), folding.limit());
     int width =
-        remarks.keySet().stream()
-            .filter(path -> !remarksOf(path).isEmpty())
+        groups.stream()
+            .map(FolderGroup::label)
+            .filter(label -> !remarks.containsKey(label) || !remarksOf(label).isEmpty())
             .mapToInt(String::length)
             .filter(length -> length <= MAX_ALIGNED)
             .max()
             .orElse(0);
-    StringBuilder text = new StringBuilder(remarks.isEmpty() ? "" : title + "\n");
-    for (String path : remarks.keySet()) {
-      if (!summary.replaced().contains(path)) {
-        text.append(line(path, width)).append(paused.contains(path) ? " [pause]\n" : "\n");
-        advice
-            .getOrDefault(path, List.of())
-            .forEach(line -> text.append("      ").append(Printable.line(line)).append('\n'));
-      }
+    StringBuilder text = new StringBuilder(title + "\n");
+    groups.forEach(group -> text.append(entry(group, width, folding)));
+    if (groups.size() < remarks.size()) {
+      String lost =
+          irreversible.isEmpty()
+              ? ""
+              : " For %d, the present value is lost for good.".formatted(irreversible.size());
+      text.append(
+          "  %s in all.%s To see each, add --all.\n"
+              .formatted(Amounts.count(size(), "item"), lost));
     }
-    return text + summary.lines();
+    return text.toString();
   }
 
-  private String line(String path, int width) {
-    String start = "  " + Printable.line(path);
-    List<String> safe = remarksOf(path).stream().map(Printable::line).toList();
+  /** A folder gets what all its paths have in common, and the advice for its first path. */
+  private String entry(FolderGroup group, int width, Folding folding) {
+    String first = group.paths().getFirst();
+    Set<String> common = new LinkedHashSet<>(remarksOf(first));
+    group.paths().forEach(path -> common.retainAll(remarksOf(path)));
+    List<String> shown =
+        new Folding(Math.max(folding.limit(), MIN_REMARKS))
+            .first(List.copyOf(common)).stream().map(folding::cut).toList();
+    StringBuilder text = new StringBuilder(line(group.label(), shown, width));
+    text.append(group.paths().stream().anyMatch(paused::contains) ? " [pause]\n" : "\n");
+    group.paths().stream()
+        .filter(advice::containsKey)
+        .findFirst()
+        .ifPresent(example -> {
+          if (group.paths().size() > 1) {
+            text.append("      For example, %s:\n".formatted(Printable.line(example)));
+          }
+          advice
+              .getOrDefault(example, List.of())
+              .forEach(line -> text.append("      ").append(Printable.line(line)).append('\n'));
+        });
+    return text.toString();
+  }
+
+  private String line(String label, List<String> texts, int width) {
+    String start = "  " + Printable.line(label);
+    List<String> safe = texts.stream().map(Printable::line).toList();
     if (safe.isEmpty()) {
       return start;
     }
@@ -120,7 +140,7 @@ final class Section {
           + String.join(String.join(", ", safe).length() > MAX_REMARKS ? "\n    " : ", ", safe);
     }
     String line =
-        start + " ".repeat(Math.max(0, width - path.length()) + 2) + String.join("; ", safe);
+        start + " ".repeat(Math.max(0, width - label.length()) + 2) + String.join("; ", safe);
     return line.length() <= MAX_LINE ? line : start + "\n      " + String.join("\n      ", safe);
   }
 

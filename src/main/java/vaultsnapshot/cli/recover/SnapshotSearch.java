@@ -11,10 +11,12 @@ import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -24,20 +26,27 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
  * has a plan and questions of its own. If Vault still has the wanted version of a KV secret, the
  * search only prints the {@code vault kv} command that brings it back.
  *
- * @param argument selects the first snapshot
- * @param presentKeys if present, they open all snapshots, also those from before a rekey
+ * <p>If Vault has the same as the snapshot, it offers to look for the last different state.
  */
-record SnapshotSearch(
-    RecoverDialog dialog, String argument, SealStatus cluster, Optional<OpenSnapshot> presentKeys)
-    implements AutoCloseable {
-  static SnapshotSearch of(
-      RecoverDialog dialog, String argument, SealStatus cluster, boolean withPresentKeys)
-      throws IOException, InterruptedException {
-    return new SnapshotSearch(
-        dialog,
-        argument,
-        cluster,
-        withPresentKeys ? Optional.of(dialog.access().presentKeys()) : Optional.empty());
+final class SnapshotSearch implements AutoCloseable {
+  private static final int MAX_ABSENT = 3;
+
+  private final RecoverDialog dialog;
+  private final String argument;
+  private final SealStatus cluster;
+  private final boolean usesPresentKeys;
+  private Optional<OpenSnapshot> presentKeys = Optional.empty();
+
+  /**
+   * @param argument selects the first snapshot
+   * @param usesPresentKeys whether today's keys open all snapshots, also those from before a rekey
+   */
+  SnapshotSearch(
+      RecoverDialog dialog, String argument, SealStatus cluster, boolean usesPresentKeys) {
+    this.dialog = dialog;
+    this.argument = argument;
+    this.cluster = cluster;
+    this.usesPresentKeys = usesPresentKeys;
   }
 
   /** Returns whether everything came back. */
@@ -63,7 +72,9 @@ record SnapshotSearch(
             RecoverTexts.otherCluster(opened, cluster, dialog.access().address());
         otherCluster.ifPresent(context::print);
         outcome = dialog.recover(request, file, opened, otherCluster.isEmpty());
-        outcome.absent().values().forEach(context::note);
+        List<String> reasons = List.copyOf(outcome.absent().values());
+        (dialog.options().listsAll(context) ? reasons : new Folding(MAX_ABSENT).first(reasons))
+            .forEach(context::note);
         if (!outcome.absent().isEmpty()
             && context.namespace().isEmpty()
             && !opened.namespaces().isEmpty()) {
@@ -73,18 +84,22 @@ record SnapshotSearch(
       }
     }
     List<WantedPath> absent = List.copyOf(outcome.absent().keySet());
+    if (absent.isEmpty() && outcome.isSame() && dialog.canOffer()) {
+      return searchDifference(request, location) && outcome.complete();
+    }
     return !outcome.stopsSearch()
         && (absent.isEmpty()
             || searchOlder(
-                request
-                    .with(request.selection().with(absent))
-                    .with(RecoveryRequest.Permission.ONLY_REST),
+                request.with(request.selection().with(absent)).with(Permission.ONLY_REST),
                 location))
         && outcome.complete();
   }
 
   private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
       throws IOException, InterruptedException {
+    if (usesPresentKeys && presentKeys.isEmpty()) {
+      presentKeys = Optional.of(dialog.access().presentKeys());
+    }
     if (presentKeys.isPresent()) {
       return dialog.access().unsealer().unsealWith(sealed, presentKeys.get());
     }
@@ -99,18 +114,53 @@ record SnapshotSearch(
     return dialog.access().unsealer().unseal(sealed);
   }
 
+  /** A chosen file or snapshot has none. */
+  private OlderSnapshots olderThan(String location) throws IOException, InterruptedException {
+    return SnapshotFile.find(argument).isPresent() || SnapshotSelector.until(argument).isEmpty()
+        ? new OlderSnapshots(dialog.context(), List.of())
+        : OlderSnapshots.before(dialog.context(), location);
+  }
+
+  /** Returns false only if a different state was found, and didn't come back. */
+  private boolean searchDifference(RecoveryRequest request, String location)
+      throws IOException, InterruptedException {
+    OlderSnapshots older = olderThan(location);
+    if (older.isEmpty()
+        || !dialog
+            .context()
+            .confirms("Search %s for the last different state?".formatted(older.describe()))) {
+      return true;
+    }
+    // The user wants the present state replaced, and still gets the plan and its question.
+    RecoveryRequest replacing =
+        request
+            .with(Permission.OVERWRITE)
+            .with(Permission.ONLY_REST)
+            .with(Permission.SEARCHES_DIFFERENCE);
+    List<Outcome> different = new ArrayList<>();
+    older.search(key -> {
+      recoverFromOlder(replacing, key)
+          .filter(outcome -> !outcome.isSame())
+          .ifPresent(different::add);
+      return !different.isEmpty();
+    });
+    if (different.isEmpty()) {
+      dialog
+          .context()
+          .print("None of the searched snapshots has another state. Nothing was changed.");
+    }
+    return different.stream().allMatch(Outcome::complete);
+  }
+
   /**
-   * Searches older snapshots if the user wants that. A chosen file or snapshot has none.
+   * Searches older snapshots for the absent paths, if the user wants that.
    *
    * @return whether all paths came back
    */
   private boolean searchOlder(RecoveryRequest request, String location)
       throws IOException, InterruptedException {
     CommandContext context = dialog.context();
-    if (SnapshotFile.find(argument).isPresent() || SnapshotSelector.until(argument).isEmpty()) {
-      return false;
-    }
-    OlderSnapshots older = OlderSnapshots.before(context, location);
+    OlderSnapshots older = olderThan(location);
     if (older.isEmpty()) {
       return false;
     }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.options.YesOption;
+import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -121,6 +122,7 @@ public final class UndoCommand implements Callable<Integer> {
             complete(oldCredentials),
             Set.of());
     // A wrong argument must show before the keys are entered.
+    FutureTime.refuseAsStart(context, "FROM", from);
     try (VaultClient vault = ClusterAccess.connect(context);
         SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(context);
         SelectedSnapshot first = SnapshotSelector.select(context, from);
@@ -129,6 +131,7 @@ public final class UndoCommand implements Callable<Integer> {
       UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
       ClusterAccess access = new ClusterAccess(context, input, vault, unsealer);
       ClientPause.requireNone(access.api().in(""));
+      pause.checkConfirmation(access);
       context.note("From: " + first.location());
       // Where the end time lies between two snapshots, the dialog says which one it takes.
       if (times.uncovered().isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
@@ -15,6 +16,8 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
@@ -37,6 +40,9 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
  */
 record UndoDialog(
     ClusterAccess access, PauseStep pause, PlanOptions options, UndoTimes times, Choice choice) {
+
+  /** The other lines of a result say what has stayed. */
+  private static final int FAILURE_LINES = Folding.RESULT_LINES - 8;
 
   /**
    * The accident with its end.
@@ -75,10 +81,9 @@ record UndoDialog(
       Map<String, String> later =
           new LaterSnapshots(access, cluster.snapshot())
               .findLast(LostOriginal.in(plan, accident), times.first(), span.get().location());
-      context().print(texts.plan(plan, accident.added(choice), later, differing));
-      if (paused.isPresent()) {
-        context().print(PauseTexts.plan(pause.review(paused.get()), from.isAuthentic()));
-      }
+      Function<Folding, String> changes =
+          texts.plan(plan, accident.added(choice), later, differing);
+      show(changes, paused, from.isAuthentic());
       if (options.dryRun() || !plan.obstacles().isEmpty() || plan.writes().isEmpty()) {
         return endWithoutWriting(plan, texts);
       }
@@ -90,6 +95,19 @@ record UndoDialog(
               || pause.run(access.logIn(), paused.get(), texts::show, Set.of(), !texts.listsAll());
       Map<FullPath, String> failures = writeThroughApi(plan, cluster, accident, file);
       return judge(accident, new UndoTexts.Written(plan, failures, works), texts);
+    }
+  }
+
+  /** A pause that can't succeed is refused below the changes, so that these are still seen. */
+  private void show(
+      Function<Folding, String> changes, Optional<PausePlan> paused, boolean isAuthentic)
+      throws ExplainedException {
+    String cost = paused.map(plan -> PauseTexts.plan(plan, isAuthentic)).orElse("");
+    Folding folding =
+        options.folding(context(), Folding.PLAN_LINES, each -> changes.apply(each) + "\n" + cost);
+    context().print(changes.apply(folding));
+    if (paused.isPresent()) {
+      context().print(PauseTexts.plan(pause.review(paused.get()), isAuthentic));
     }
   }
 
@@ -191,7 +209,7 @@ record UndoDialog(
         TimeConverter.timeOfDay(times.typedFrom()),
         span.accident().versions(),
         leftovers,
-        options.folders(context()));
+        options.listsAll(context()));
   }
 
   /** The command that takes a conflict back anyway mustn't take anything else along. */
@@ -204,7 +222,12 @@ record UndoDialog(
 
   private boolean endWithoutWriting(UndoPlan plan, UndoTexts texts) {
     if (!plan.obstacles().isEmpty()) {
-      context().fail(RecoverTexts.obstacles(plan.obstacles()));
+      context()
+          .fail(
+              options.fit(
+                  context(),
+                  Folding.RESULT_LINES,
+                  folding -> RecoverTexts.obstacles(plan.obstacles(), folding)));
     } else if (plan.isComplete()) {
       context().print(texts.withoutWriting(plan));
     } else {
@@ -242,7 +265,7 @@ record UndoDialog(
     if (isUndone) {
       context().print(texts.success(written, verdict));
     } else {
-      context().fail(texts.failure(written, verdict));
+      context().fail(options.fit(context(), FAILURE_LINES, texts.failure(written, verdict)));
     }
     return isUndone;
   }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.cli.inspect.DiffTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.inspect.diff.Change;
@@ -27,6 +28,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.undo.Verdict;
 import vaultsnapshot.recovery.undo.plan.PlannedWrite;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
+import vaultsnapshot.recovery.write.api.SecretLimits;
 
 /**
  * The plan and the last lines of {@code undo}. They show no secrets.
@@ -35,6 +37,7 @@ import vaultsnapshot.recovery.undo.plan.UndoPlan;
  * @param to that of the second
  * @param askedFrom the start time, if the user has typed one
  * @param versions that of the server, or those of both snapshots if they differ
+ * @param listsAll whether the output is for a script, or the user has asked for each item
  */
 record UndoTexts(
     Instant from,
@@ -42,7 +45,7 @@ record UndoTexts(
     Optional<Instant> askedFrom,
     List<ServerVersion> versions,
     LeftoverTexts leftovers,
-    FolderCounts folders) {
+    boolean listsAll) {
 
   private static final String CONFLICTS =
       "Conflicts: not undone, because that would lose later work";
@@ -60,20 +63,15 @@ record UndoTexts(
     return leftovers.show(new FullPath(path));
   }
 
-  /** Returns whether the output is for a script, or the user has asked for each item. */
-  boolean listsAll() {
-    return folders == FolderCounts.NEVER;
-  }
-
   /**
-   * Returns the plan. Each path stands once, in the first section that fits it.
+   * Returns the plan, for any folding. Each path stands once, in the first section that fits it.
    *
    * @param later the last snapshot that has a deleted engine or key, by the path of that
    * @param differing all paths at which the cluster differs from the first snapshot
    */
-  String plan(
+  Function<Folding, String> plan(
       UndoPlan plan, List<FullPath> added, Map<String, String> later, List<FullPath> differing) {
-    Section access = Section.ofAccess(plan.access(), true);
+    Section access = Section.ofAccess(true);
     Section comesBack = new Section("Comes back");
     Section goesBack = new Section("Goes back");
     Section conflicts = new Section(CONFLICTS);
@@ -106,6 +104,9 @@ record UndoTexts(
       section.add(path, saysIt ? List.of() : List.of("comes back")).add(path, write.remarks());
       section.add(path, plan.access().describe(path, listsAll()));
       section.add(path, plan.warnings().getOrDefault(write.path(), List.of()));
+      if (write.remarks().contains(SecretLimits.LOSES_VALUE)) {
+        section.markIrreversible(path);
+      }
       if (later.containsKey(path)) {
         section.advise(
             path,
@@ -127,10 +128,20 @@ record UndoTexts(
         .filter(path -> !homes.containsKey(path))
         .forEach(path -> stays.add(leftovers.show(path), List.of()));
 
-    return (introduction()
-            + text(access, comesBack, goesBack, conflicts, impossible, kept, leftOut, stays)
-            + RecoverTexts.wholeEngineWarnings(plan.pause().engines()))
-        .strip();
+    return folding ->
+        (introduction()
+                + text(
+                    folding,
+                    access,
+                    conflicts,
+                    impossible,
+                    comesBack,
+                    goesBack,
+                    kept,
+                    leftOut,
+                    stays)
+                + RecoverTexts.wholeEngineWarnings(plan.pause().engines()))
+            .strip();
   }
 
   private String introduction() {
@@ -210,15 +221,16 @@ record UndoTexts(
             .formatted(verdict.since().newSecretIds(), verdict.since().newTokens());
     if (listsAll()) {
       return text(
+              Folding.NONE,
               changes("Added since %s, and still there".formatted(from), verdict.added()),
               changes("Credentials that were changed since, and stay", verdict.newCredentials()))
           + issued;
     }
     return verdict.added().isEmpty() && verdict.newCredentials().isEmpty()
         ? issued
-        : "Still there: added items (%d) and changed credentials (%d). To list them, run: vault-snapshot diff %s%s\n%s"
+        : "Left as they are, in the whole cluster: %s added since the first snapshot, and %d with newer credentials. To list them, run: vault-snapshot diff %s%s\n%s"
             .formatted(
-                verdict.added().size(),
+                Amounts.count(verdict.added().size(), "item"),
                 verdict.newCredentials().size(),
                 Printable.shellWord(leftovers.from()),
                 leftovers.sharedOptions(),
@@ -237,7 +249,7 @@ record UndoTexts(
   }
 
   /** Names only what isn't back. */
-  String failure(Written written, Verdict verdict) {
+  Function<Folding, String> failure(Written written, Verdict verdict) {
     Section conflicts = new Section(CONFLICTS);
     Section impossible = new Section(IMPOSSIBLE);
     Section differ = new Section("These still differ from " + from);
@@ -252,22 +264,26 @@ record UndoTexts(
         .forEach(known::add);
     List<Leftover> all = List.copyOf(known);
     Set<FullPath> conflicting = pathsOf(all, Reason.Kind.CONFLICT);
-    all.stream()
+    // On a terminal, the plan is still in sight.
+    List<Leftover> shown = new ArrayList<>(all);
+    shown.removeAll(listsAll ? Set.of() : Set.copyOf(written.plan().leftovers()));
+    shown.stream()
         .filter(Leftover::isFailure)
         .forEach(
             each -> add(each, conflicting.contains(each.item().path()) ? conflicts : impossible));
-    adviseOnConflicts(all, _ -> conflicts, LeftoverTexts.pathsOf(verdict.since()));
+    Set<FullPath> failed = pathsOf(all, Reason.Kind.IMPOSSIBLE);
+    failed.addAll(conflicting);
+    adviseOnConflicts(shown, _ -> conflicts, LeftoverTexts.pathsOf(verdict.since()));
     for (FullPath path :
         Stream.concat(wanted.stream(), written.failures().keySet().stream()).toList()) {
-      String shown = leftovers.show(path);
-      if (!conflicts.has(shown) && !impossible.has(shown)) {
+      if (!failed.contains(path)) {
         differ.add(
-            shown,
+            leftovers.show(path),
             written.failures().getOrDefault(path, "Run the command again.").lines().toList());
       }
     }
     List<String> counts = new ArrayList<>(List.of(countBack(written, verdict) + " went back"));
-    if (conflicts.size() + impossible.size() > 0) {
+    if (!failed.isEmpty()) {
       counts.add(countFailures(all));
     }
     if (differ.size() > 0) {
@@ -276,8 +292,14 @@ record UndoTexts(
     if (!written.works()) {
       counts.add("and something above doesn't work yet");
     }
-    return text(conflicts, impossible, differ)
-        + "Not everything is undone: %s.%s".formatted(String.join(", ", counts), countKept(all));
+    String plan =
+        conflicts.size() + impossible.size() < failed.size()
+            ? " The plan above says what you can do."
+            : "";
+    return folding ->
+        text(folding, conflicts, impossible, differ)
+            + "Not everything is undone: %s.%s%s"
+                .formatted(String.join(", ", counts), plan, countKept(all));
   }
 
   private static String countBack(Written written, Verdict verdict) {
@@ -325,7 +347,7 @@ record UndoTexts(
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  private String text(Section... sections) {
-    return Stream.of(sections).map(section -> section.text(folders)).collect(Collectors.joining());
+  private static String text(Folding folding, Section... sections) {
+    return Stream.of(sections).map(section -> section.text(folding)).collect(Collectors.joining());
   }
 }

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.restore;
 
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.snapshot.Lease;
 
@@ -13,7 +14,7 @@ final class ClientTexts {
   private ClientTexts() {}
 
   /** Returns whole lines about what the clients need. */
-  static String clients(Optional<Consequences> known, boolean listAll) {
+  static String clients(Optional<Consequences> known, Folding folding) {
     if (known.isEmpty()) {
       return RESTART
           + "Some can't log in by themselves: those with a single-use secret ID, and those with a token that you have created, such as a Vault that this one unseals. Give them new ones.\n";
@@ -27,7 +28,7 @@ final class ClientTexts {
         && consequences.secretIds().needed().isEmpty()) {
       return "";
     }
-    ConsequenceTexts texts = new ConsequenceTexts(consequences, listAll);
+    ConsequenceTexts texts = new ConsequenceTexts(consequences, false, folding);
     List<String> createdTokens =
         ended.stream()
             .filter(lease -> lease.id().startsWith("auth/token/"))

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.access.AccessChanges;
@@ -19,10 +20,9 @@ import vaultsnapshot.recovery.snapshot.Lease;
 /**
  * The part of a restore's plan about what can't go back. It has only the rows that apply.
  *
- * @param listAll whether to show every path, and the ID of each lease
+ * @param listAll whether to show the ID of each lease
  */
-record ConsequenceTexts(Consequences consequences, boolean listAll) {
-  private static final int MAX_SHOWN = 8;
+record ConsequenceTexts(Consequences consequences, boolean listAll, Folding folding) {
 
   /** Returns how many items the restore takes back. */
   static String lost(ItemChanges items) {
@@ -86,7 +86,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
             access.remarks().keySet().stream()
                 .sorted(Comparator.comparingLong(access.neighbours()))
                 .map(path ->
-                    (path + ": " + String.join("; ", access.describe(path, listAll)))
+                    (path + ": " + String.join("; ", access.describe(path, folding.showsAll())))
                         .replaceFirst(": $", ""))
                 .toList()));
   }
@@ -149,26 +149,20 @@ record ConsequenceTexts(Consequences consequences, boolean listAll) {
   private String hint() {
     boolean hasLeases =
         !consequences.ended().isEmpty() || !consequences.leases().revived().isEmpty();
-    return hasLeases && !listAll
+    return hasLeases && !listAll && folding.limit() > 1
         ? "To list the ID of each token and lease, run the command with --dry-run --list-all."
         : "";
   }
 
   /** Returns whole lines, or nothing for an empty list. */
   String list(String meaning, List<String> members) {
-    if (members.isEmpty()) {
-      return "";
-    }
-    int shown = listAll ? members.size() : Math.min(members.size(), MAX_SHOWN);
-    return meaning
-        + members.stream()
-            .limit(shown)
-            .map(member -> "\n  " + printable(member))
-            .collect(Collectors.joining())
-        + (shown < members.size()
-            ? "\n  and %d more, which --list-all shows".formatted(members.size() - shown)
-            : "")
-        + "\n";
+    return members.isEmpty()
+        ? ""
+        : meaning
+            + folding.first(members).stream()
+                .map(member -> "\n  " + printable(folding.cut(member)))
+                .collect(Collectors.joining())
+            + "\n";
   }
 
   /** Keeps the indentation. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.restore.Access;
@@ -54,18 +55,18 @@ final class NextSteps {
   }
 
   /** Returns the result, the nodes to restart, and how to check the cluster. */
-  static String after(RestorePlan plan, RestoreResult result) {
+  static String after(RestorePlan plan, RestoreResult result, Folding folding) {
     ClusterComparison comparison = plan.comparison();
     boolean rewritten = plan.isRewritten();
     if (comparison.newCluster() && !rewritten) {
-      return RestoreTexts.report(plan.replacement().report())
+      return RestoreTexts.report(plan.replacement().report(), folding)
           + RestoreTexts.reminders(plan)
           + completeNewCluster(comparison, plan.nodes().getLast(), result.sealed())
           + "\n"
-          + (result.sealed() ? "" : checks(result))
+          + (result.sealed() ? "" : checks(result, folding))
           + pause(plan, result).stripTrailing();
     }
-    String report = RestoreTexts.report(plan.replacement().report());
+    String report = RestoreTexts.report(plan.replacement().report(), folding);
     return """
     %s%s
     %s To check the cluster, run:
@@ -75,7 +76,7 @@ final class NextSteps {
         .formatted(
             headline(result, report)
                 + report
-                + checks(result)
+                + checks(result, folding)
                 + pause(plan, result)
                 + RestoreTexts.reminders(plan)
                 + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
@@ -93,14 +94,16 @@ final class NextSteps {
     if (plan.review().access().filter(Access::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
     }
+    String old =
+        "The snapshot's root tokens and users work again, also those that were revoked or deleted after it.";
     return kept.isEmpty()
-        ? "Log in with a token or user from before the snapshot."
-        : "The cluster's own %s still work, and so do the snapshot's users."
-            .formatted(String.join(" and ", kept));
+        ? "Log in with a token or user from before the snapshot. " + old
+        : "The cluster's own %s still work. %s".formatted(String.join(" and ", kept), old);
   }
 
-  private static String checks(RestoreResult result) {
-    return RestoreTexts.mounts(result.mounts()) + RestoreTexts.policies(result.policies());
+  private static String checks(RestoreResult result, Folding folding) {
+    return RestoreTexts.mounts(result.mounts(), folding)
+        + RestoreTexts.policies(result.policies(), folding);
   }
 
   private static String headline(RestoreResult result, String report) {
@@ -177,8 +180,9 @@ final class NextSteps {
   }
 
   private static String restart(ClusterComparison comparison, Node node) {
-    return "ssh "
-        + Printable.shellWord(node.host())
+    return // Unlike a URL, ssh takes an IPv6 address without brackets.
+    "ssh "
+        + Printable.shellWord(node.host().replaceAll("[\\[\\]]", ""))
         + " sudo systemctl restart "
         + (comparison.target().openBao() ? "openbao" : "vault");
   }

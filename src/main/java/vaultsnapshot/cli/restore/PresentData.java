@@ -87,7 +87,8 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
   String backUp(VaultSession cluster) throws IOException, InterruptedException {
     if (folder.isPresent()) {
       try {
-        Receipt receipt = ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, true);
+        Receipt receipt =
+            ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, ManualBackup.Output.NOTHING);
         return folder.get().location(receipt.object().key());
       } catch (BackupException failure) {
         context.note(failure.getMessage() + " Storing the data in a local file instead.");

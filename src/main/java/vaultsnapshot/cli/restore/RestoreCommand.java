@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,6 +25,7 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
 import vaultsnapshot.cli.terminal.ExitCode;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.cli.terminal.ProgressLine;
 import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
@@ -152,6 +154,10 @@ public final class RestoreCommand implements Callable<Integer> {
           new ClusterComparison(
               target, snapshot.clusterId(), snapshot.reportedVersion(), meta, origin, newCluster);
       comparison.requirePossible();
+      if (confirmed.isPresent() && context.terminal() && !dryRun) {
+        // A wrong host name must show before the key holders are called.
+        confirm(comparison);
+      }
       OldCluster oldCluster = typedDecision();
       RestoreMethod method =
           RestoreMethod.choose(comparison, oldCluster, unsealer.services()::opens);
@@ -322,17 +328,17 @@ public final class RestoreCommand implements Callable<Integer> {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
     Optional<PresentData> backup = PresentData.of(context, comparison, !noBackup);
-    context.print(RestoreTexts.plan(snapshot, plan, backup, clusterName, listAll).stripTrailing());
+    Optional<Instant> takenAt = snapshot.takenAt();
+    Function<Folding, String> text =
+        folding ->
+            RestoreTexts.plan(snapshot, takenAt, plan, backup, clusterName, listAll, folding)
+                .stripTrailing();
+    context.print(text.apply(folding(Folding.PLAN_LINES, text)));
     if (dryRun) {
       context.print(CommandContext.DRY_RUN);
       return ExitCode.SUCCESS;
     }
-    HostConfirmation.require(
-        context,
-        plan.target(),
-        confirmed,
-        "replace this cluster's data",
-        clusterName.filter(_ -> comparison.acceptsClusterName()));
+    confirm(comparison);
     Instant begin = context.clock().instant();
     Restore restore =
         new Restore(
@@ -356,14 +362,20 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       throw failure;
     }
-    context.print(NextSteps.after(plan, result).stripTrailing());
+    Folding folding =
+        folding(
+            Folding.RESULT_LINES,
+            each ->
+                NextSteps.after(plan, result, each)
+                    + ClientTexts.clients(plan.review().consequences(), each));
+    context.print(NextSteps.after(plan, result, folding).stripTrailing());
     printRepair(plan, stored);
     if (plan.oldCluster() != OldCluster.RUNS) {
       plan.review()
           .consequences()
           .flatMap(found -> found.access().destroyAdvice())
           .ifPresent(context::print);
-      printLines(ClientTexts.clients(plan.review().consequences(), listAll));
+      printLines(ClientTexts.clients(plan.review().consequences(), folding));
     }
     boolean usesBucket =
         !(snapshot instanceof SnapshotFile)
@@ -372,6 +384,19 @@ public final class RestoreCommand implements Callable<Integer> {
       context.print(NextSteps.otherSnapshot(comparison, begin));
     }
     return result.isUsable() ? ExitCode.SUCCESS : ExitCode.FAILED;
+  }
+
+  private void confirm(ClusterComparison comparison) throws IOException, InterruptedException {
+    HostConfirmation.require(
+        context,
+        comparison.target(),
+        confirmed,
+        "replace this cluster's data",
+        context.environment().text("CLUSTER_NAME").filter(_ -> comparison.acceptsClusterName()));
+  }
+
+  private Folding folding(int lines, Function<Folding, String> text) {
+    return listAll ? Folding.NONE : Folding.toFit(context.layouts().out(), lines, text);
   }
 
   private void printRepair(RestorePlan plan, Optional<String> backup) {

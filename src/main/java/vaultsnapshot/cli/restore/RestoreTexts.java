@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.MountCheck;
@@ -36,11 +37,12 @@ public final class RestoreTexts {
   /** Returns what the restore will replace, for the user to confirm. */
   static String plan(
       SelectedSnapshot snapshot,
+      Optional<Instant> takenAt,
       RestorePlan plan,
       Optional<PresentData> backup,
       Optional<String> clusterName,
-      boolean listAll)
-      throws InterruptedException {
+      boolean listAll,
+      Folding folding) {
     ClusterComparison comparison = plan.comparison();
     Replacement replacement = plan.replacement();
     TargetCluster target = plan.target();
@@ -49,9 +51,7 @@ public final class RestoreTexts {
             snapshot.location(),
             "complete and undamaged, %s, Raft index %d"
                 .formatted(Amounts.size(snapshot.sizeBytes()), comparison.meta().index()))
-        + row(
-            "Taken",
-            snapshot.takenAt().map(time -> time + " (" + age(time) + " ago)").orElse("unknown"))
+        + row("Taken", takenAt.map(time -> time + " (" + age(time) + " ago)").orElse("unknown"))
         + row(
             "Cluster",
             "%s, version %s, %s, Raft index %d"
@@ -64,12 +64,12 @@ public final class RestoreTexts {
         + row("Data now", target.contents().describe())
         + plan.review()
             .consequences()
-            .map(found -> new ConsequenceTexts(found, listAll).access())
+            .map(found -> new ConsequenceTexts(found, listAll, folding).access())
             .orElse("")
         + row("Lost", lost(plan), plan.review().isCompared() ? "" : lostUnseen(target))
         + plan.review()
             .consequences()
-            .map(found -> new ConsequenceTexts(found, listAll).rows(backup.isPresent()))
+            .map(found -> new ConsequenceTexts(found, listAll, folding).rows(backup.isPresent()))
             .orElse("")
         + row("Unchecked", unchecked(plan, backup.isPresent()))
         + row("Login", plan.review().access().map(RestoreTexts::login).orElse(""))
@@ -89,22 +89,24 @@ public final class RestoreTexts {
             DeclarationTexts.inPlan(plan.review()),
             sharedAddress(plan),
             plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
-        + report(replacement.report())
-        + row("Converted", replacement.report().converted().toArray(String[]::new))
+        + report(replacement.report(), folding)
+        + row("Converted", replacement.report().converted(), folding)
         + row("Needed", needed(comparison), String.join("\n", plan.needs()));
   }
 
   /** Returns whole lines that name what won't work as before. */
-  public static String report(RewriteReport report) {
-    return row("Wider", report.wider().toArray(String[]::new))
-        + row("Left out", report.leftOut().toArray(String[]::new))
-        + row("To do", report.tasks().toArray(String[]::new));
+  public static String report(RewriteReport report, Folding folding) {
+    return row("Wider", report.wider(), folding)
+        + row("Left out", report.leftOut(), folding)
+        + row("To do", report.tasks(), folding);
   }
 
   /** Returns whole lines about the mounts that don't answer or couldn't be asked. */
-  static String mounts(MountCheck check) {
+  static String mounts(MountCheck check, Folding folding) {
     List<String> silent = new ArrayList<>();
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
+    String mounts = row("No answer", silent, folding);
+    silent.clear();
     if (check.hasUntainted()) {
       silent.add(
           "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
@@ -117,7 +119,8 @@ public final class RestoreTexts {
         check.unchecked().contains("")
             ? ""
             : " in " + Printable.line(String.join(", ", check.unchecked()));
-    return row("No answer", silent.toArray(String[]::new))
+    return mounts
+        + row("", silent.toArray(String[]::new))
         + (check.unchecked().isEmpty()
             ? ""
             : "It wasn't checked whether the engines and login methods%s answer, because your token can't list them now.\n"
@@ -125,14 +128,15 @@ public final class RestoreTexts {
   }
 
   /** Returns whole lines about the policies that the server can't read or wasn't asked for. */
-  static String policies(PolicyCheck check) {
+  static String policies(PolicyCheck check, Folding folding) {
     List<String> broken = new ArrayList<>();
     check.broken().forEach((path, error) -> broken.add(Printable.line(path + ": " + error)));
-    if (!broken.isEmpty()) {
-      broken.add(
-          "The cluster refuses all tokens with these policies. Correct them, and write them again. To read their texts, use 'open' with the snapshot's own product and version.");
-    }
-    return row("Broken", broken.toArray(String[]::new))
+    String advice =
+        broken.isEmpty()
+            ? ""
+            : "The cluster refuses all tokens with these policies. Correct them, and write them again. To read their texts, use 'open' with the snapshot's own product and version.";
+    return row("Broken", broken, folding)
+        + row("", advice)
         + (check.complete()
             ? ""
             : "Not all policies were checked, because your token can't read them now.\n");

@@ -1,7 +1,9 @@
 package vaultsnapshot.cli.restore;
 
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Folding;
 
 /** The layout of a restore's plan and result. */
 final class Rows {
@@ -12,5 +14,10 @@ final class Rows {
     String lines =
         Stream.of(texts).flatMap(String::lines).collect(Collectors.joining("\n" + " ".repeat(10)));
     return lines.isEmpty() ? "" : "%-10s%s\n".formatted(label, lines);
+  }
+
+  /** Returns a row with as many of these texts as the screen allows. */
+  static String row(String label, List<String> texts, Folding folding) {
+    return row(label, folding.first(texts).stream().map(folding::cut).toArray(String[]::new));
   }
 }

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.selection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -27,10 +28,27 @@ public final class SnapshotSelector {
     SelectedSnapshot selected = find(context, argument);
     try {
       requirePlain(context, selected);
+      showLocalTime(context, argument, selected);
       return selected;
     } catch (IOException | InterruptedException failure) {
       selected.close();
       throw failure;
+    }
+  }
+
+  /** Somebody who has meant the local time sees which snapshot they got. */
+  private static void showLocalTime(
+      CommandContext context, String argument, SelectedSnapshot selected)
+      throws InterruptedException {
+    if (TimeConverter.lacksZone(argument)) {
+      selected
+          .takenAt()
+          .map(time -> time.atZone(context.zone()))
+          .filter(local -> !local.getOffset().equals(ZoneOffset.UTC))
+          .ifPresent(local ->
+              context.note(
+                  "%s is read as UTC. Its snapshot is from %s, which is %s on this machine."
+                      .formatted(argument, local.toInstant(), local.toOffsetDateTime())));
     }
   }
 
@@ -75,6 +93,7 @@ public final class SnapshotSelector {
     if (until.isEmpty()) {
       return store.name(argument);
     }
+    FutureTime.check(context, argument);
     Optional<SnapshotName> newest =
         new NewestSnapshot(store.catalog(), context::note).find(until.get());
     if (newest.isEmpty()) {

@@ -47,6 +47,11 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
         .map(time -> time.truncatedTo(ChronoUnit.SECONDS));
   }
 
+  /** Returns whether a text is a date or a time that doesn't name its zone. */
+  static boolean lacksZone(String text) {
+    return endOf(text).isPresent() && !text.substring(DATE_LENGTH).matches(".*[Zz+-].*");
+  }
+
   @Override
   public Instant convert(String text) {
     Matcher ago = AGO.matcher(text);

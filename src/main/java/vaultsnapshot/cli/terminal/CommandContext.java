@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -175,6 +176,12 @@ public record CommandContext(
     Map<String, String> all = new HashMap<>(environment.variables());
     all.put("VAULT_TOKEN", loginToken.find());
     return new Environment(all, environment.problems());
+  }
+
+  /** Returns the machine's time zone. */
+  public ZoneId zone() {
+    String name = variables.getOrDefault("TZ", "");
+    return ZoneId.getAvailableZoneIds().contains(name) ? ZoneId.of(name) : ZoneId.systemDefault();
   }
 
   /** Returns the folder for temporary files: {@code TMPDIR}, which Java ignores, or /tmp. */

@@ -93,6 +93,16 @@ public record Layout(int width) {
     }
   }
 
+  /**
+   * Returns how many lines of the terminal a text takes. The terminal itself breaks long commands.
+   */
+  int height(String text) {
+    return wrap(text)
+        .lines()
+        .mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), width)))
+        .sum();
+  }
+
   public String wrap(String text) {
     return isPlain() ? text : LineWrapper.wrap(text, width);
   }

@@ -13,7 +13,9 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
@@ -97,14 +99,25 @@ final class Planner {
     absent.keySet().removeIf(path -> findings.decisions().containsKey(path.path()));
     requireUsedExclusions();
     checkRevocations(routes);
-    return checkReferences(readIdentities(pauses), SimilarPaths.suggest(absent, snapshot, request));
+    return checkReferences(
+        readIdentities(pauses), new SimilarPaths(snapshot, request::show).suggest(absent));
   }
 
-  /** Only the snapshot shows where a namespace ends, and so whether a path is that of an engine. */
-  private Selection spell(Selection typed) {
+  /** Only the snapshot shows where a namespace ends, and how the server has stored a name. */
+  private Selection spell(Selection typed) throws IOException {
+    List<WantedPath> paths = typed.paths().stream().map(this::spell).toList();
+    List<String> excluded =
+        typed.excluded().stream().map(path -> spell(WantedPath.of(path)).path()).toList();
+    Map<String, String> stored =
+        new SimilarPaths(snapshot, UnaryOperator.identity())
+            .resolve(
+                Stream.concat(paths.stream().map(WantedPath::path), excluded.stream())
+                    .collect(Collectors.toSet()));
     return new Selection(
-        typed.paths().stream().map(this::spell).toList(),
-        typed.excluded().stream().map(path -> spell(WantedPath.of(path)).path()).toList());
+        paths.stream()
+            .map(path -> path.storedAs(stored.getOrDefault(path.path(), path.path())))
+            .toList(),
+        excluded.stream().map(path -> stored.getOrDefault(path, path)).toList());
   }
 
   private WantedPath spell(WantedPath typed) {

@@ -77,6 +77,21 @@ public record RecoveryPlan(
     return decisions.values().stream().anyMatch(Decision::writes);
   }
 
+  /** Returns whether Vault has all that the snapshot has at the wanted paths. */
+  public boolean isSame() {
+    return obstacles.isEmpty()
+        && decisions.values().stream()
+            .allMatch(decision ->
+                decision.action() == Action.NONE || decision.action() == Action.EXPIRES);
+  }
+
+  /** Returns the typed items that are refused only because {@code --overwrite} is missing. */
+  public Set<String> needingOverwrite() {
+    return select(
+            decision -> decision.difference().marks().contains(Difference.Mark.NEEDS_OVERWRITE))
+        .keySet();
+  }
+
   /** Returns the items that get new IDs, which a pause would avoid. */
   public Set<String> withNewIds() {
     return select(decision ->

@@ -66,7 +66,11 @@ final class Router {
     if (owner.isEmpty()) {
       return new Route.Absent(
           "%s isn't in this snapshot. Its engines and login methods are: %s"
-              .formatted(request.show(wanted.path()), String.join(", ", home.enginePaths())));
+              .formatted(
+                  request.show(wanted.path()),
+                  NearestNames.list(
+                      wanted.path().substring(FullPath.prefixOf(namespace).length()),
+                      home.enginePaths())));
     }
     Engine engine = owner.get();
     if (wanted.onlyPlace()) {
@@ -163,9 +167,9 @@ final class Router {
           "Only 'restore' can replace all of %s. To recover its items, omit --whole."
               .formatted(engine.mount().path()));
     }
-    if (request.selection().excludesPartOf(engine.fullPath())) {
+    if (request.selection().excludes(engine.fullPath())) {
       throw new ExplainedException(
-          "%s can only come back as a whole, so omit --exclude."
+          "%s is both named and excluded. Exclude only items in it."
               .formatted(Printable.line(request.show(engine.fullPath()))));
     }
     return absentIfEmpty(engine).orElse(new Route.WholeEngine(engine));

@@ -2,82 +2,188 @@ package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
-/** Suggests the path of an item whose name is right, such as a policy's in {@code policy/web}. */
-final class SimilarPaths {
+/** Finds the items that people mean if they don't type their paths as {@code diff} prints them. */
+record SimilarPaths(Engines snapshot, UnaryOperator<String> show) {
   private static final int MAX_SUGGESTED = 5;
 
-  private SimilarPaths() {}
+  /** Rating all names takes long, and nobody reads more lists than these. */
+  private static final int MAX_LISTS = 3;
+
+  /** Receives the path and the ID of each item. */
+  @FunctionalInterface
+  private interface Items {
+    void accept(String path, String id);
+  }
+
+  /**
+   * Returns the snapshot's paths for those that the API accepts too: in another case, or with an ID
+   * in the place of the name.
+   */
+  Map<String, String> resolve(Collection<String> typed) throws IOException {
+    Map<String, String> byLowerCase = new HashMap<>();
+    Set<Engine> engines = new HashSet<>();
+    for (String path : typed) {
+      snapshot
+          .owning(path)
+          .filter(engine -> mayHaveOtherSpelling(engine, path))
+          .ifPresent(engine -> {
+            engines.add(engine);
+            byLowerCase.put(path.toLowerCase(Locale.ROOT), path);
+          });
+    }
+    Map<String, String> resolved = new HashMap<>();
+    Set<String> exact = new HashSet<>();
+    search(
+        engines,
+        (path, id) -> {
+          String folder =
+              path.substring(0, path.lastIndexOf('/') + 1).replaceFirst("/name/$", "/id/");
+          for (String spelling : List.of(path, folder + nameOf(id))) {
+            Optional.ofNullable(byLowerCase.get(spelling.toLowerCase(Locale.ROOT)))
+                .ifPresent(meant -> resolved.put(meant, path));
+          }
+          if (typed.contains(path)) {
+            exact.add(path);
+          }
+        });
+    resolved.keySet().removeAll(exact);
+    return resolved;
+  }
+
+  /** Login methods store names in lower case, except the token roles. */
+  private static boolean mayHaveOtherSpelling(Engine engine, String path) {
+    if (path.endsWith("/") || path.length() < engine.fullPath().length()) {
+      return false;
+    }
+    String name = path.substring(engine.fullPath().length());
+    if (engine.mount().isLogin()) {
+      return !engine.mount().isPermanent() && !name.equals(name.toLowerCase(Locale.ROOT));
+    }
+    return engine.mount().rootType().equals("identity")
+        ? name.matches("(?s)(entity|group)/.+")
+        : engine.mount().type().matches("pki|ssh") && name.matches("(issuer|key)/[0-9a-f-]{36}");
+  }
 
   /** Adds suggestions to the reasons why the snapshot lacks some paths. */
-  static Map<WantedPath, String> suggest(
-      Map<WantedPath, String> absent, Engines snapshot, RecoveryRequest request)
-      throws IOException {
+  Map<WantedPath, String> suggest(Map<WantedPath, String> absent) throws IOException {
+    List<String> paths =
+        absent.keySet().stream().filter(path -> !path.isFolder()).map(WantedPath::path).toList();
     Map<String, Set<String>> byName = new HashMap<>();
+    paths.forEach(path -> byName.put(nameOf(path), new TreeSet<>()));
+    Set<String> parents = paths.stream().map(SimilarPaths::parentOf).collect(Collectors.toSet());
+    Set<String> items = new HashSet<>();
+    Map<String, NearestNames> lists = new HashMap<>();
     absent.keySet().stream()
-        .filter(path -> !path.isFolder())
-        .forEach(path -> byName.put(nameOf(path.path()), new TreeSet<>()));
-    if (byName.isEmpty()) {
-      return absent;
-    }
+        .limit(MAX_LISTS)
+        .forEach(path -> lists.put(path.path(), new NearestNames(show.apply(path.path()))));
+    Map<String, String> engines = new HashMap<>();
+    lists
+        .keySet()
+        .forEach(path ->
+            snapshot.owning(path).ifPresent(engine -> engines.put(path, engine.fullPath())));
     search(
-        snapshot,
-        path ->
-            Optional.ofNullable(byName.get(nameOf(path)))
-                .ifPresent(found -> found.add(request.show(path))));
+        absent.isEmpty() ? List.of() : snapshot.all(),
+        (path, _) -> {
+          Optional.ofNullable(byName.get(nameOf(path)))
+              .ifPresent(found -> found.add(show.apply(path)));
+          if (parents.contains(path) || lists.containsKey(path)) {
+            items.add(path);
+          }
+          engines.forEach((wanted, engine) -> {
+            if (path.startsWith(engine)) {
+              Objects.requireNonNull(lists.get(wanted)).add(show.apply(path));
+            }
+          });
+        });
     Map<WantedPath, String> explained = new LinkedHashMap<>(absent);
-    explained.replaceAll((path, reason) -> {
-      String others =
-          byName.getOrDefault(nameOf(path.path()), Set.of()).stream()
-              .filter(other -> !other.equals(request.show(path.path())))
-              .limit(MAX_SUGGESTED)
-              .map(Printable::shellWord)
-              .collect(Collectors.joining(" or "));
-      return others.isEmpty() ? reason : "%s\nDid you mean %s?".formatted(reason, others);
-    });
+    explained.replaceAll((path, reason) ->
+        explainAsPart(path.path(), items)
+            .orElseGet(() -> {
+              NearestNames list = lists.get(path.path());
+              boolean hasList = list != null && !list.isEmpty() && !items.contains(path.path());
+              return reason
+                  + (hasList ? " The snapshot has: " + list.text() : "")
+                  + namesakes(path.path(), byName.getOrDefault(nameOf(path.path()), Set.of()));
+            }));
     return explained;
   }
 
-  private static void search(Engines snapshot, Consumer<String> receiver) throws IOException {
+  /**
+   * The API has paths for single fields, such as a role's ID. In KV, such a path is another secret.
+   */
+  private Optional<String> explainAsPart(String path, Set<String> items) {
+    return Optional.of(parentOf(path))
+        .filter(items::contains)
+        .filter(item -> !snapshot.owning(item).orElseThrow().mount().type().matches("kv|generic"))
+        .map(item ->
+            "%s comes back only as a part of %s. Type that path."
+                .formatted(
+                    Printable.line(show.apply(path)), Printable.shellWord(show.apply(item))));
+  }
+
+  private String namesakes(String path, Set<String> found) {
+    String others =
+        found.stream()
+            .filter(other -> !other.equals(show.apply(path)))
+            .limit(MAX_SUGGESTED)
+            .map(Printable::shellWord)
+            .collect(Collectors.joining(" or "));
+    return others.isEmpty() ? "" : "\nDid you mean %s?".formatted(others);
+  }
+
+  private void search(Collection<Engine> engines, Items receiver) throws IOException {
+    if (engines.isEmpty()) {
+      return;
+    }
     RecordNames names = new RecordNames(snapshot.snapshot());
     Instant takenAt = snapshot.snapshot().takenAt();
+    List<String> folders =
+        Stream.concat(engines.stream().map(snapshot::folderOf), snapshot.workflowFolders().stream())
+            .toList();
     snapshot
         .snapshot()
         .scan(
-            Stream.concat(
-                    snapshot.all().stream().map(snapshot::folderOf),
-                    snapshot.workflowFolders().stream())
-                .toList(),
+            folders,
             (key, content) -> {
               RecordName name = names.of(key);
               RecordType.Form form = name.type().form();
               if (form.isStoredById() || form == RecordType.Form.KV_METADATA) {
                 RecordReader.read(name, content.read(), takenAt)
-                    .forEach(part -> receiver.accept(part.path()));
+                    .forEach(part -> receiver.accept(part.path(), part.id()));
               } else if (form.isEntry()) {
-                receiver.accept(name.path());
+                receiver.accept(name.path(), name.path());
               }
             });
   }
 
   private static String nameOf(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  private static String parentOf(String path) {
+    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 }

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
-import vaultsnapshot.recovery.undo.plan.EngineItem;
+import vaultsnapshot.recovery.write.EngineItem;
 
 /**
  * Checks that each typed path means a change. After a typing error, the command would take back too
@@ -67,10 +67,17 @@ public final class ChoiceCheck {
     Optional<FullPath> unknown =
         typed.stream().filter(path -> !known.contains(path)).sorted().findFirst();
     if (unknown.isPresent()) {
+      String meant =
+          known.stream()
+              .filter(path -> path.text().equalsIgnoreCase(unknown.get().text()))
+              .sorted()
+              .findFirst()
+              .map(path -> ": " + Printable.shellWord(path.typedIn(choice.namespace())))
+              .orElse("");
       throw new InvalidInputException(
           option,
-          "nothing has changed at %s in this time. Type it as 'diff' prints it"
-              .formatted(Printable.line(unknown.get().typedIn(choice.namespace()))));
+          "nothing has changed at %s in this time. Type it as 'diff' prints it%s"
+              .formatted(Printable.line(unknown.get().typedIn(choice.namespace())), meant));
     }
   }
 }

@@ -46,7 +46,7 @@ secret                    |                   | API, in a pause WHOLE
 secret/                   | --exclude         | API
 secret/                   | --to              | API
 secret/                   | --whole           | whole engine
-secret/                   | --whole --exclude | error: omit --exclude
+secret/                   | --whole --exclude | whole engine
 secret/                   | --whole --to      | error: Omit --to
 secret/                   | --secret-version  | error: one KV secret
 transit/keys/k            |                   | API, in a pause RECORDS
@@ -67,7 +67,7 @@ ssh/                      | --whole           | whole engine
 empty/                    |                   | absent: is empty
 auth/approle/role/web     |                   | records
 auth/approle/             |                   | whole engine
-auth/approle/             | --exclude         | error: omit --exclude
+auth/approle/             | --exclude         | whole engine
 auth/token/roles/         |                   | records
 identity/entity/name/ann  |                   | API, in a pause RECORDS
 identity/oidc/key/default |                   | records

@@ -311,7 +311,13 @@ final class ChangedItems {
       return Optional.empty();
     }
     ItemComparison comparison = compare(item);
-    List<FieldChange> fields = comparison.fields().stream().map(this::withNames).toList();
+    // A certificate is noise, so the path of one always means its revocation.
+    List<FieldChange> fields =
+        part.type().isOnlyByName() && kind != Kind.CHANGED
+            ? List.of(
+                FieldChange.of(
+                    kind == Kind.ADDED ? "revoked" : "no longer listed as revoked", false))
+            : comparison.fields().stream().map(this::withNames).toList();
     Optional<Long> secrets =
         item.both()
             .flatMap(each -> each.secretIdFolder().stream())

@@ -43,7 +43,6 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * gets them, reads the wanted ones from the snapshot, and compares each with the cluster.
  */
 public final class OnlinePlanner {
-  private static final int MAX_SHOWN = 20;
 
   private final RecoveryRequest request;
   private final Engines snapshot;
@@ -214,9 +213,6 @@ public final class OnlinePlanner {
     private final OnlineEngine source;
     private final ApiItems items;
 
-    /** Some items that the user didn't ask for, as examples. */
-    private final Set<String> others = new TreeSet<>();
-
     EngineSearch(Engine engine, LiveEngine live, List<WantedPath> paths)
         throws IOException, InterruptedException {
       this.engine = engine;
@@ -229,9 +225,7 @@ public final class OnlinePlanner {
 
     private boolean wants(String path) {
       boolean isWanted = findings.wants(selection, path);
-      if (!isWanted && others.size() < MAX_SHOWN) {
-        others.add(request.show(path));
-      }
+
       if (isWanted && kind == ApiKind.IDENTITY) {
         wantedIdentities.computeIfAbsent(engine, _ -> new HashSet<>()).add(path);
       }
@@ -266,12 +260,7 @@ public final class OnlinePlanner {
         throw new ExplainedException(
             "This is a folder. To recover all of it, type " + Printable.shellWord(shown + "/"));
       }
-      return "%s isn't in this snapshot. %s"
-          .formatted(
-              shown,
-              others.isEmpty()
-                  ? "Its engine is empty."
-                  : "The snapshot has: " + Printable.line(String.join(", ", others)));
+      return "%s isn't in this snapshot.".formatted(shown);
     }
 
     void compareAll() throws IOException, InterruptedException {
@@ -349,7 +338,14 @@ public final class OnlinePlanner {
       if (live.exists()) {
         run((path, compare) -> findings.compare(path, compare, isNamed), item);
       } else {
-        findings.compare(pathOf(item), () -> LiveComparison.of(item.inNewEngine().read()), isNamed);
+        // What a new engine has by default would count as the same, although Vault has no such
+        // engine.
+        Task<LiveComparison> inNewEngine = () -> LiveComparison.of(item.inNewEngine().read());
+        if (!Task.unlessRefused(inNewEngine)
+            .map(LiveComparison::difference)
+            .equals(Optional.of(Difference.SAME))) {
+          findings.compare(pathOf(item), inNewEngine, isNamed);
+        }
       }
     }
 

@@ -23,11 +23,13 @@ public record Decision(Action action, Difference difference) {
    */
   public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
     if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
-      return refusal(
+      String reason =
           (difference.marks().contains(Difference.Mark.CREATED_AGAIN)
                   ? "It was created again. "
                   : "")
-              + "It has another value now, and Vault keeps no old version of it. To replace it, add --overwrite.");
+              + "It has another value now, and Vault keeps no old version of it. To replace it, add --overwrite.";
+      return new Decision(
+          Action.REFUSE, Difference.because(reason).marked(Difference.Mark.NEEDS_OVERWRITE));
     }
     boolean mayReplace = isNamed || overwrite;
     Action action =

@@ -29,7 +29,9 @@ public record RecoveryRequest(
     /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
     EXACT,
     /** The paths are those that a newer snapshot lacked, so {@link #WHOLE} may fit none of them. */
-    ONLY_REST
+    ONLY_REST,
+    /** A newer snapshot had the same as Vault, so only a plan that differs is of interest. */
+    SEARCHES_DIFFERENCE
   }
 
   public boolean may(Permission permission) {

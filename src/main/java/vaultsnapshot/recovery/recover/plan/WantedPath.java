@@ -89,6 +89,11 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
         .withPrefix(namespacePrefix);
   }
 
+  /** Returns it with the spelling that the snapshot has for the same item. */
+  public WantedPath storedAs(String spelling) {
+    return new WantedPath(spelling, isCopy() ? target : spelling, onlyPlace);
+  }
+
   /** Removes blanks and a slash at the end, as {@code vault kv get} does. */
   public WantedPath stripped() {
     return new WantedPath(

@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
+import vaultsnapshot.recovery.write.EngineItem;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.pause.PauseContent;
@@ -63,15 +66,28 @@ public final class PausePlanner {
   public void planWhole(Engine engine, boolean hasApi) throws IOException, InterruptedException {
     String path = engine.fullPath();
     findings.forgetFolder(path);
+    List<EngineItem> leftOut = findExcluded(engine);
     findings.putInPause(
-        path, new PauseContent(List.of(engine), Set.of(), Map.of(), List.of(), List.of()), hasApi);
+        path,
+        new PauseContent(
+            List.of(engine),
+            leftOut.stream().flatMap(item -> item.keys().stream()).collect(Collectors.toSet()),
+            Map.of(),
+            List.of(),
+            List.of()),
+        hasApi);
     if (!MountConflicts.hasNamespaceOf(engine, snapshot, presentEngines())) {
       findings.refuse(
           path,
           "Its namespace was deleted since the snapshot, so only 'restore' can bring it back.");
       return;
     }
-    Difference difference = Difference.MISSING;
+    Difference difference =
+        leftOut.isEmpty()
+            ? Difference.MISSING
+            : Difference.of(
+                State.MISSING,
+                List.of("without the items that you have excluded (%d)".formatted(leftOut.size())));
     List<Engine> replaced = MountConflicts.find(presentEngines(), engine, Set.of()).remains();
     for (Engine empty : replaced) {
       String remark =
@@ -81,6 +97,17 @@ public final class PausePlanner {
       difference = empty.uuid().equals(engine.uuid()) ? difference : difference.createdAgain();
     }
     findings.add(path, difference, false, ids.ofEngine(engine, replaced));
+  }
+
+  private List<EngineItem> findExcluded(Engine engine) throws IOException {
+    Selection selection = request.selection();
+    if (!selection.excludesPartOf(engine.fullPath())) {
+      return List.of();
+    }
+    findings.markFound(selection, engine.fullPath());
+    return EngineItem.allOf(snapshot, engine).stream()
+        .filter(each -> !findings.wants(selection, each.item().path().text()))
+        .toList();
   }
 
   /** Plans an engine as a whole instead of through the API, if it was disabled and has room. */

@@ -50,7 +50,9 @@ public record Difference(
     /** Vault has another item with its name. */
     CREATED_AGAIN,
     /** It has another ID afterwards, and a pause would bring the old one back. */
-    NEW_ID
+    NEW_ID,
+    /** It is refused, because Vault would lose its present value. */
+    NEEDS_OVERWRITE
   }
 
   public static Difference of(State state, List<String> remarks) {

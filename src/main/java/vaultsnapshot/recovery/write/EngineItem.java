@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.undo.plan;
+package vaultsnapshot.recovery.write;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

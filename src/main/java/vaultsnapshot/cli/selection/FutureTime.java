@@ -1,0 +1,59 @@
+package vaultsnapshot.cli.selection;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * Notices a time that hasn't come yet. People east of Greenwich get one by typing their clock's
+ * time.
+ */
+public final class FutureTime {
+  /** Clocks differ, and people round up. */
+  private static final Duration TOLERANCE = Duration.ofMinutes(5);
+
+  private static final ZoneOffset EARLIEST_ZONE = ZoneOffset.ofHours(14);
+
+  private FutureTime() {}
+
+  /** Fails if the start of a comparison lies in the future, because nothing has changed since. */
+  public static void refuseAsStart(CommandContext context, String subject, String argument)
+      throws InvalidInputException {
+    if (isFuture(context, argument)) {
+      throw new InvalidInputException(subject, explain(context, argument));
+    }
+  }
+
+  /** Stops on a terminal. A script gets the newest snapshot, with a warning. */
+  static void check(CommandContext context, String argument) throws InvalidInputException {
+    if (context.terminal()) {
+      refuseAsStart(context, "Arguments", argument);
+    } else if (isFuture(context, argument)) {
+      context.warn(
+          "Warning: %s. The newest snapshot is used.".formatted(explain(context, argument)));
+    }
+  }
+
+  private static boolean isFuture(CommandContext context, String argument) {
+    Instant now = context.clock().instant();
+    if (TimeConverter.timeOfDay(argument).isPresent()) {
+      return TimeConverter.timeOfDay(argument).get().isAfter(now.plus(TOLERANCE));
+    }
+    return TimeConverter.endOf(argument).isPresent()
+        && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EARLIEST_ZONE));
+  }
+
+  private static String explain(CommandContext context, String argument) {
+    Instant now = context.clock().instant().truncatedTo(ChronoUnit.MINUTES);
+    ZoneOffset own = context.zone().getRules().getOffset(now);
+    return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s"
+        .formatted(
+            argument,
+            now.atOffset(ZoneOffset.UTC),
+            now.atOffset(own.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : own));
+  }
+}

@@ -1,0 +1,70 @@
+package vaultsnapshot.cli.terminal;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * How much of each list a plan or a result shows, so that it fits on one screen.
+ *
+ * @param limit the number of entries that a list may have. Each list counts what it leaves out
+ */
+public record Folding(int limit) {
+  /** For pipes, and for {@code --all}. */
+  public static final Folding NONE = new Folding(Integer.MAX_VALUE);
+
+  /**
+   * A screen has 40 lines. The rest is for the question, and for the lines that name the snapshots.
+   */
+  public static final int PLAN_LINES = 36;
+
+  /** The rest is for the progress of a pause or a restore. */
+  public static final int RESULT_LINES = 22;
+
+  private static final int MOST = 20;
+
+  /** Narrower terminals scroll, because even the sentences that each plan has don't fit there. */
+  private static final int MIN_WIDTH = 80;
+
+  private static final int CHARACTERS_PER_ENTRY = 80;
+
+  /** Returns the folding with which a text is as complete as so many lines allow. */
+  public static Folding toFit(Layout layout, int lines, Function<Folding, String> text) {
+    if (layout.isPlain()) {
+      return NONE;
+    }
+    Layout screen = new Layout(Math.max(layout.width(), MIN_WIDTH));
+    int limit = MOST;
+    while (limit > 0 && screen.height(text.apply(new Folding(limit))) > lines) {
+      limit = limit > 8 ? limit - 4 : limit - 1;
+    }
+    return new Folding(limit);
+  }
+
+  public boolean showsAll() {
+    return equals(NONE);
+  }
+
+  /** Returns the first entries, and one that counts the others. */
+  public List<String> first(List<String> entries) {
+    if (entries.size() <= Math.max(limit, 1)) {
+      return entries;
+    }
+    String count = limit == 0 ? "%d in all, which --all shows" : "and %d more, which --all shows";
+    return Stream.concat(
+            entries.stream().limit(limit), Stream.of(count.formatted(entries.size() - limit)))
+        .toList();
+  }
+
+  /** Shortens a text that can name any number of things, such as a group's members. */
+  public String cut(String text) {
+    long length = (limit + 2L) * CHARACTERS_PER_ENTRY;
+    int end = text.length() <= length ? -1 : text.lastIndexOf(' ', (int) length);
+    return end < 0
+        ? text
+        : "%s and %d more, which --all shows"
+            .formatted(
+                text.substring(0, end),
+                text.substring(end).chars().filter(each -> each == ' ').count());
+  }
+}

@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.recover;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import vaultsnapshot.core.text.Printable;
+
+/** Keeps the few names that are most like a mistyped one, however many there are. */
+final class NearestNames {
+  private static final int MAX_SHOWN = 8;
+
+  private final Set<String> wantedPairs;
+  private final TreeSet<Rated> nearest =
+      new TreeSet<>(
+          Comparator.comparingDouble(Rated::likeness).reversed().thenComparing(Rated::name));
+  private long count;
+
+  private record Rated(String name, double likeness) {}
+
+  NearestNames(String wanted) {
+    this.wantedPairs = pairsIn(wanted);
+  }
+
+  static String list(String wanted, Collection<String> names) {
+    NearestNames list = new NearestNames(wanted);
+    names.forEach(list::add);
+    return list.text();
+  }
+
+  /** Rates a name by the share of pairs of letters that it has in common with the wanted one. */
+  void add(String name) {
+    Set<String> pairs = pairsIn(name);
+    long common = pairs.stream().filter(wantedPairs::contains).count();
+    nearest.add(new Rated(name, (double) common / (pairs.size() + wantedPairs.size())));
+    if (nearest.size() > MAX_SHOWN) {
+      nearest.pollLast();
+    }
+    count++;
+  }
+
+  private static Set<String> pairsIn(String name) {
+    String text = " " + name.toLowerCase(Locale.ROOT) + " ";
+    return IntStream.range(0, text.length() - 1)
+        .mapToObj(start -> text.substring(start, start + 2))
+        .collect(Collectors.toSet());
+  }
+
+  boolean isEmpty() {
+    return count == 0;
+  }
+
+  String text() {
+    return Printable.line(nearest.stream().map(Rated::name).collect(Collectors.joining(", ")))
+        + (count > nearest.size() ? ", and %d more".formatted(count - nearest.size()) : "");
+  }
+}
