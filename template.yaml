@@ -27,6 +27,7 @@ Metadata:
           - RestoreTestDays
           - RetentionDays
           - Staging
+          - MemoryMegabytes
           - ExistingBucketName
           - EncryptionKey
           - ObjectLockMode
@@ -101,6 +102,12 @@ Parameters:
       a snapshot can have up to 10 GB.
     Default: stream
     AllowedValues: [stream, tmp]
+  MemoryMegabytes:
+    Type: Number
+    Description: Memory of each function. Use 512 if a new account refuses more. Less than 1769 also means less than one vCPU.
+    Default: 1769
+    MinValue: 512
+    MaxValue: 10240
   ExistingBucketName:
     Type: String
     Description: An existing bucket to use instead of a new one. Add the rules of the output LifecycleRules to it.
@@ -207,8 +214,7 @@ Globals:
   Function:
     Runtime: java25
     Architectures: [x86_64]
-    # With 1,769 MB, a function gets one full vCPU.
-    MemorySize: 1769
+    MemorySize: !Ref MemoryMegabytes
     Timeout: 900
     EphemeralStorage: {Size: 10240}
     LoggingConfig: {LogFormat: JSON, LogGroup: !Ref Logs}

@@ -132,11 +132,15 @@ public final class AwsProfileChoice {
     if (!ProfileChain.of(shellProfile()).hasOwnSource()) {
       return DefaultCredentialsProvider.builder().build();
     }
-    AwsCredentialsProvider variables =
-        AwsCredentialsProviderChain.of(
-            SystemPropertyCredentialsProvider.create(),
-            EnvironmentVariableCredentialsProvider.create(),
-            WebIdentityTokenFileCredentialsProvider.create());
+    AwsCredentialsProviderChain.Builder chain =
+        AwsCredentialsProviderChain.builder()
+            .addCredentialsProvider(SystemPropertyCredentialsProvider.create())
+            .addCredentialsProvider(EnvironmentVariableCredentialsProvider.create());
+    // For SAM, a profile's role wins over a web identity in the variables. Its other logins don't.
+    if (!ProfileChain.of(shellProfile()).assumesRole()) {
+      chain.addCredentialsProvider(WebIdentityTokenFileCredentialsProvider.create());
+    }
+    AwsCredentialsProvider variables = chain.build();
     try {
       variables.resolveCredentials();
       return variables;

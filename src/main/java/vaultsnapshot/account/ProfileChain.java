@@ -55,6 +55,13 @@ record ProfileChain(String name, List<Profile> profiles, boolean isCircle) {
                 ProfileProperty.AWS_SESSION_TOKEN));
   }
 
+  /** Whether the profile reaches a role from other credentials, and not from a web identity. */
+  boolean assumesRole() {
+    return !profiles.isEmpty()
+        && isRole(profiles.getFirst())
+        && !has(profiles.getFirst(), ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
+  }
+
   boolean needsMfaCode() {
     return !isCircle
         && profiles.stream().anyMatch(profile -> isRole(profile) && has(profile, MFA_SERIAL));

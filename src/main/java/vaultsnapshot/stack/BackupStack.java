@@ -114,7 +114,7 @@ public record BackupStack(
     // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.
     if (state.equals("ROLLBACK_COMPLETE") || state.equals("ROLLBACK_FAILED")) {
       throw new ExplainedException(
-          "The creation of the stack %1$s has failed (%2$s), and CloudFormation can't update such a stack. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. Then delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
+          "The creation of the stack %1$s has failed (%2$s), and CloudFormation can't update such a stack. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. If the events name 'MemorySize', your account allows less memory for a function, as new ones can: set MemoryMegabytes=512. Then delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
               .formatted(name, state, account.cliOptions()));
     }
     if (function().isEmpty()) {

@@ -28,10 +28,15 @@ record DeployedFunction(AwsAccount account, String name, Consumer<String> notes)
 
   /**
    * Lambda takes an idle function's network interfaces away. The next request fails, and makes
-   * Lambda create them again. Until then, the function is Pending, which is a conflict.
+   * Lambda create them again. Until then, the function is Pending, which is a conflict. An inactive
+   * function must also get its code again.
    */
   private static final Set<String> WAKING_UP =
-      Set.of("ResourceNotReadyException", "ENINotReadyException", "ResourceConflictException");
+      Set.of(
+          "ResourceNotReadyException",
+          "ENINotReadyException",
+          "ResourceConflictException",
+          "CodeArtifactUserPendingException");
 
   /**
    * What the function returned.

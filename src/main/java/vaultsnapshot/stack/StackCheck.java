@@ -91,6 +91,11 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     return new Report(Json.flag(answer, "passed").orElse(false), findings, version);
   }
 
+  /** Returns whether a finding of the status comes from a check that this class runs too. */
+  public static boolean isOwn(Finding finding) {
+    return finding.check().equals(MAIL) || finding.check().equals(AlarmTopicCheck.TOPIC);
+  }
+
   /** A function that failed answers with an error instead of checks. */
   static List<Finding> findings(JsonObject answer) {
     List<JsonObject> checks = Json.objects(answer, "checks");

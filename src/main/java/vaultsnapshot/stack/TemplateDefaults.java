@@ -9,14 +9,24 @@ import java.util.Map;
 final class TemplateDefaults {
   private static final Map<String, String> NOT_EMPTY =
       Map.of(
-          "Schedule", "rate(1 hour)",
-          "MaxAgeHours", "3",
-          "RestoreTestDays", "0",
-          "RetentionDays", "2,14,60,400",
-          "Staging", "stream",
-          "EncryptionKey", "create",
-          "ObjectLockMode", "none",
-          "ObjectLockDays", "9");
+          "Schedule",
+          "rate(1 hour)",
+          "MaxAgeHours",
+          "3",
+          "RestoreTestDays",
+          "0",
+          "RetentionDays",
+          "2,14,60,400",
+          "Staging",
+          "stream",
+          "MemoryMegabytes",
+          "1769",
+          "EncryptionKey",
+          "create",
+          "ObjectLockMode",
+          "none",
+          "ObjectLockDays",
+          "9");
 
   private TemplateDefaults() {}
 

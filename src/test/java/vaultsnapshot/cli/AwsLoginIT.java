@@ -158,6 +158,18 @@ final class AwsLoginIT {
   }
 
   @Test
+  void profileWithARoleWinsOverAWebIdentity() throws Exception {
+    Files.writeString(folder.resolve("token"), "identity");
+    String identity =
+        "AWS_WEB_IDENTITY_TOKEN_FILE=token AWS_ROLE_ARN=arn:aws:iam::444455556666:role/other AWS_REGION=eu-west-1 ";
+
+    assertThat(run(identity + "AWS_PROFILE=admin", "list", "123456")).contains("exit 0");
+
+    // A request for the web identity has no signature.
+    assertThat(signatures).containsOnly("ONE eu-west-1 sts", "ROLE eu-west-1 s3");
+  }
+
+  @Test
   void misspelledProfileIsNamed() throws Exception {
     assertThat(run("AWS_PROFILE=onne", "list", ""))
         .contains(

@@ -181,8 +181,9 @@ final class DeployIT {
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
         .containsPattern("production .* +- +passed, \\d+ min ago .* " + Version.NUMBER);
-    assertThat(run(command.replace("secret/canary", "secret/missing")))
-        .contains("failed. This is recorded.", "exit 2");
+    stack.type("vault kv delete secret/canary");
+    stack.invoke("SnapshotFunction", "{\"detail\":{\"label\":\"deleted\"}}");
+    assertThat(run(command)).contains("failed. This is recorded.", "exit 2");
   }
 
   @Test

@@ -126,7 +126,7 @@ final class DeployedStack implements AutoCloseable {
 
   void writeSecret(String name, String value) throws IOException, InterruptedException {
     type(
-        "vault secrets enable -path=secret kv\nvault kv put secret/%s value=%s"
+        "vault secrets enable -path=secret kv-v2\nuntil vault read secret/config; do sleep 0.2; done\nvault kv put secret/%s value=%s"
             .formatted(name, value));
   }
 

@@ -3,6 +3,10 @@ package vaultsnapshot.lambda;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +25,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Tag;
 import vaultsnapshot.docs.Page;
 import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.fakes.SyntheticSnapshot;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.template.ExampleStack;
 
@@ -81,6 +86,20 @@ final class AuditIT {
         .containsExactlyInAnyOrderElementsOf(keys);
     assertThat(auditor.metrics().get("AuditProblems").getAsInt()).isEqualTo(2);
     assertThat(state()).isEqualTo(before);
+  }
+
+  /** The function has 512 MB. With {@code -Dmegabytes=700}, the snapshot is larger than that. */
+  @Test
+  void largeSnapshotIsRead() throws IOException {
+    String key = function.answer("{}").get("key").getAsString();
+    Path file = folder.resolve("large.snap");
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+      SyntheticSnapshot.write(out, Long.getLong("megabytes", 10) * 1_000_000, 1_000, 135);
+    }
+    s3().putObject(request -> request.bucket(deployment.bucket()).key(key), file);
+
+    // Only a function that has read all of it can know that its hash is another.
+    assertThat(auditor.answer("{}").getAsJsonArray("problems").toString()).contains(key, "SHA-256");
   }
 
   /** Follows docs/retention.md. */

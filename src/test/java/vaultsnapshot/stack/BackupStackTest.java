@@ -12,6 +12,7 @@ final class BackupStackTest {
   @ParameterizedTest
   @CsvSource({
     "ROLLBACK_COMPLETE, aws cloudformation delete-stack --region eu-west-1 --stack-name backups",
+    "ROLLBACK_COMPLETE, MemoryMegabytes=512",
     "ROLLBACK_FAILED, aws cloudformation delete-stack",
     "ROLLBACK_IN_PROGRESS, Wait until",
     "CREATE_IN_PROGRESS, Wait until",

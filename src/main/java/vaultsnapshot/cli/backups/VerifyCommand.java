@@ -29,7 +29,7 @@ import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
 import vaultsnapshot.core.catalog.VerificationReport;
-import vaultsnapshot.core.catalog.VerificationReport.Finding;
+import vaultsnapshot.core.catalog.VerificationReport.SnapshotResult;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
@@ -121,7 +121,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private Finding verifyAlone() throws IOException, InterruptedException {
+  private SnapshotResult verifyAlone() throws IOException, InterruptedException {
     try (SelectedSnapshot selected = SnapshotSelector.find(context, chosen.value())) {
       try {
         SnapshotSelector.requirePlain(context, selected);
@@ -134,7 +134,7 @@ public final class VerifyCommand implements Callable<Integer> {
       }
       try {
         VerifiedSnapshot content = selected.verify(context, (_, _) -> {});
-        return new Finding(
+        return new SnapshotResult(
             selected.location(), selected.sizeBytes(), Optional.of(content), List.of());
       } catch (DamagedArchiveException damaged) {
         return failed(selected, damaged);
@@ -142,17 +142,18 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private static Finding failed(SelectedSnapshot selected, DamagedArchiveException failure) {
+  private static SnapshotResult failed(SelectedSnapshot selected, DamagedArchiveException failure) {
     List<String> problems = List.of(failure.getMessage());
-    return new Finding(selected.location(), selected.sizeBytes(), Optional.empty(), problems);
+    return new SnapshotResult(
+        selected.location(), selected.sizeBytes(), Optional.empty(), problems);
   }
 
-  private List<Finding> verifyStored() throws IOException, InterruptedException {
+  private List<SnapshotResult> verifyStored() throws IOException, InterruptedException {
     try (CatalogConnection store = CatalogConnection.openFor(context, chosen.value())) {
-      List<Finding> findings = new ArrayList<>();
+      List<SnapshotResult> findings = new ArrayList<>();
       List<SnapshotName> selected = select(store);
       for (SnapshotName name : findDeleted(store, selected)) {
-        findings.add(print(new Finding(name.key(), 0, Optional.empty(), List.of(DELETED))));
+        findings.add(print(new SnapshotResult(name.key(), 0, Optional.empty(), List.of(DELETED))));
       }
       for (SnapshotName name : selected) {
         findings.add(print(verify(store, name)));
@@ -203,7 +204,7 @@ public final class VerifyCommand implements Callable<Integer> {
         .toList();
   }
 
-  private Finding verify(CatalogConnection store, SnapshotName name)
+  private SnapshotResult verify(CatalogConnection store, SnapshotName name)
       throws IOException, InterruptedException {
     BucketObject version = SnapshotInBucket.select(store, name.key()).version();
     try (ProgressLine progress = new ProgressLine(context)) {
@@ -215,7 +216,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private Finding print(Finding finding) {
+  private SnapshotResult print(SnapshotResult finding) {
     if (!json) {
       context.print((finding.problems().isEmpty() ? "good  " : "BAD   ") + finding.key());
       finding.problems().forEach(problem -> context.print("      " + problem));

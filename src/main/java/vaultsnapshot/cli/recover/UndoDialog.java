@@ -241,7 +241,7 @@ record UndoDialog(
       throws IOException, InterruptedException {
     IntConsumer progress = file.count("Writing", Optional.of(plan.throughApi().size()));
     try {
-      return new ApiWrites(cluster, access.logIn().data(""), accident.first(), plan, progress)
+      return new ApiWrites(cluster, access.logIn().data(""), accident.older(), plan, progress)
           .run();
     } catch (InterruptedException | ClosedByInterruptException interrupted) {
       throw new InterruptedException(

@@ -33,7 +33,7 @@ public final class SealKeyChange {
     };
   }
 
-  private static EarlierKeys.Finding compare(CommandContext context, String location, Seal seal)
+  private static EarlierKeys.KeyHistory compare(CommandContext context, String location, Seal seal)
       throws IOException, InterruptedException {
     if (CatalogConnection.foreignKey(location).isPresent()) {
       return new EarlierKeys.NoEarlierSnapshot();

@@ -47,7 +47,7 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    StackOptions.Choice choice = stackOptions.find(context);
+    StackOptions.ChosenStack choice = stackOptions.find(context);
     BackupStack stack = choice.stack();
     context.note(
         "Checking the stack %s in %s. This can take two minutes."
@@ -85,17 +85,12 @@ public final class CheckCommand implements Callable<Integer> {
   private void print(Report report, ClusterStatus status, boolean passed) {
     context.print(describe(report) + "\n");
     context.printData(StatusTexts.table(List.of(status), context.clock().instant()) + "\n");
-    // Both read whether the alarms reach somebody.
-    List<String> shown = report.findings().stream().map(Finding::text).toList();
-    for (Problem problem : status.problems()) {
-      if (!shown.contains(problem.message())) {
-        String result = problem.severity() == Problem.Severity.FAILED ? "failed" : "note";
-        context.print(result + ": " + Printable.line(problem.message()));
-      }
+    ClusterStatus rest = status.withoutStackChecks();
+    for (Problem problem : rest.problems()) {
+      String result = problem.severity() == Problem.Severity.FAILED ? "failed" : "note";
+      context.print(result + ": " + Printable.line(problem.message()));
     }
-    status.notes().stream()
-        .filter(note -> !shown.contains(note))
-        .forEach(note -> context.print("note: " + Printable.line(note)));
+    rest.notes().forEach(note -> context.print("note: " + Printable.line(note)));
     boolean hasNotes =
         !status.isHealthy()
             || !status.notes().isEmpty()

@@ -27,7 +27,7 @@ final class StackOptions {
    *
    * @param config its tables in samconfig.toml, if they led to it
    */
-  record Choice(BackupStack stack, Optional<SamConfig> config) {}
+  record ChosenStack(BackupStack stack, Optional<SamConfig> config) {}
 
   boolean namesAStack() {
     return stackName.isPresent() || sam.environment.isPresent();
@@ -43,7 +43,7 @@ final class StackOptions {
   }
 
   /** Without options, finds the same stack as {@code sam deploy}. */
-  Choice find(CommandContext context) throws IOException {
+  ChosenStack find(CommandContext context) throws IOException {
     Optional<String> cluster = context.cluster().option();
     if (cluster.isPresent()) {
       if (namesAStack()) {
@@ -51,14 +51,14 @@ final class StackOptions {
             "--cluster", "can't be used with --stack-name or --config-env.");
       }
       StackFinder finder = finder(context);
-      return new Choice(finder.find(cluster), finder.environmentOf(cluster));
+      return new ChosenStack(finder.find(cluster), finder.environmentOf(cluster));
     }
     if (stackName.isPresent()) {
       if (sam.environment.isPresent()) {
         throw new InvalidInputException("--stack-name", "can't be used with --config-env.");
       }
       AwsAccount account = AwsAccount.ofShell();
-      return new Choice(BackupStack.require(account, stackName.get()), Optional.empty());
+      return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
     SamConfig config = SamConfig.read(sam.file).in(sam.environment.orElse(SamConfig.DEFAULT));
     Optional<String> name = config.stackName();
@@ -74,6 +74,6 @@ final class StackOptions {
           "Warning: This stack backs up %s, and not CLUSTER_NAME. For that cluster, add --cluster %s"
               .formatted(stack.cluster(), Printable.shellWord(variable.get())));
     }
-    return new Choice(stack, Optional.of(config));
+    return new ChosenStack(stack, Optional.of(config));
   }
 }

@@ -10,7 +10,7 @@ import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealEntries;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.catalog.VerificationReport.Finding;
+import vaultsnapshot.core.catalog.VerificationReport.SnapshotResult;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
@@ -24,7 +24,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   private static final String MISSING_RECEIPT = "The receipt is missing";
 
   /** Checks one version of a snapshot. */
-  public Finding check(SnapshotName name, BucketObject version)
+  public SnapshotResult check(SnapshotName name, BucketObject version)
       throws IOException, InterruptedException {
     return check(name, version, new SealEntries.Collector(), List.of(MISSING_RECEIPT));
   }
@@ -33,12 +33,13 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    * Returns the problems of the snapshot itself, which can be good without a receipt. Also collects
    * what it shows of the seal.
    */
-  public Finding findDefects(SnapshotName name, BucketObject version, SealEntries.Collector seal)
+  public SnapshotResult findDefects(
+      SnapshotName name, BucketObject version, SealEntries.Collector seal)
       throws IOException, InterruptedException {
     return check(name, version, seal, List.of());
   }
 
-  private Finding check(
+  private SnapshotResult check(
       SnapshotName name, BucketObject version, SealEntries.Collector seal, List<String> ifNoReceipt)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
@@ -58,7 +59,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
       problems.addAll(differences(version, found));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
     });
-    return new Finding(version.key(), version.sizeBytes(), content, problems);
+    return new SnapshotResult(version.key(), version.sizeBytes(), content, problems);
   }
 
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */

@@ -9,7 +9,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /** The result of {@code vault-snapshot verify}. */
-public record VerificationReport(List<Finding> snapshots) {
+public record VerificationReport(List<SnapshotResult> snapshots) {
 
   /**
    * The result for one snapshot.
@@ -18,7 +18,7 @@ public record VerificationReport(List<Finding> snapshots) {
    * @param content absent if the snapshot is damaged or can't be read
    * @param problems reasons not to restore the snapshot
    */
-  public record Finding(
+  public record SnapshotResult(
       String key, long sizeBytes, Optional<VerifiedSnapshot> content, List<String> problems) {}
 
   /** Whether no snapshot has a problem. */
@@ -32,7 +32,7 @@ public record VerificationReport(List<Finding> snapshots) {
     return RecordJson.printResult("verified", passed(), Map.of("snapshots", list));
   }
 
-  private static JsonObject json(Finding finding) {
+  private static JsonObject json(SnapshotResult finding) {
     return Json.of(
         "key", finding.key(),
         "sizeBytes", finding.sizeBytes(),

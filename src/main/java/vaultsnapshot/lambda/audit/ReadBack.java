@@ -152,7 +152,7 @@ final class ReadBack {
       return Optional.empty();
     }
     SealEntries.Collector seal = new SealEntries.Collector();
-    VerificationReport.Finding finding = reader.findDefects(name, version.get(), seal);
+    VerificationReport.SnapshotResult finding = reader.findDefects(name, version.get(), seal);
     List<String> defects = finding.problems();
     if (!defects.isEmpty()) {
       return Optional.of(

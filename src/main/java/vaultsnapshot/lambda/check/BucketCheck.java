@@ -34,7 +34,7 @@ public record BucketCheck(Bucket bucket) {
   /** For so long, you can bring back a deleted or expired snapshot. */
   private static final int NONCURRENT_DAYS = 7;
 
-  private record Finding(SetupReport.Result result, String text) {}
+  private record Assessment(SetupReport.Result result, String text) {}
 
   public List<SetupReport.Check> checks() throws InterruptedException {
     return List.of(
@@ -44,10 +44,10 @@ public record BucketCheck(Bucket bucket) {
         check("bucket: policy", () -> checkPolicy(bucket.policy())));
   }
 
-  private static SetupReport.Check check(String name, Task<Finding> check)
+  private static SetupReport.Check check(String name, Task<Assessment> check)
       throws InterruptedException {
     try {
-      Finding finding = check.run();
+      Assessment finding = check.run();
       return new SetupReport.Check(name, finding.result(), finding.text());
     } catch (IOException failure) {
       boolean harmless =
@@ -59,19 +59,19 @@ public record BucketCheck(Bucket bucket) {
     }
   }
 
-  private static Finding checkVersioning(boolean versioned) {
+  private static Assessment checkVersioning(boolean versioned) {
     return versioned
-        ? new Finding(PASSED, "Versioning is on.")
-        : new Finding(WARNING, "Versioning is off, so deletions are final. Turn it on.");
+        ? new Assessment(PASSED, "Versioning is on.")
+        : new Assessment(WARNING, "Versioning is off, so deletions are final. Turn it on.");
   }
 
-  private static Finding checkPublicAccess(boolean blocked) {
+  private static Assessment checkPublicAccess(boolean blocked) {
     return blocked
-        ? new Finding(PASSED, "Public access is blocked.")
-        : new Finding(WARNING, "S3's Block Public Access is off. Turn on all four settings.");
+        ? new Assessment(PASSED, "Public access is blocked.")
+        : new Assessment(WARNING, "S3's Block Public Access is off. Turn on all four settings.");
   }
 
-  private Finding checkLifecycle(List<LifecycleRule> all) {
+  private Assessment checkLifecycle(List<LifecycleRule> all) {
     List<LifecycleRule> rules =
         all.stream()
             .filter(rule -> rule.enabled() && rule.appliesTo(bucket.settings().keyPrefix()))
@@ -85,15 +85,15 @@ public record BucketCheck(Bucket bucket) {
             .map(LifecycleRule::id)
             .toList();
     if (!dangerous.isEmpty()) {
-      return new Finding(
+      return new Assessment(
           FAILED,
           "The lifecycle rules %s delete the newest snapshots too, or move them to Glacier, where a restore must wait for hours. Add a filter for the tag '%s', or another prefix."
               .formatted(dangerous, Tier.TAG));
     }
     List<String> differences = differences(rules);
     return differences.isEmpty()
-        ? new Finding(PASSED, "Superseded snapshots expire, and nothing else.")
-        : new Finding(
+        ? new Assessment(PASSED, "Superseded snapshots expire, and nothing else.")
+        : new Assessment(
             WARNING,
             "Lifecycle rules are missing or different: %s.%s"
                 .formatted(String.join(", ", differences), APPLY));
@@ -159,7 +159,7 @@ public record BucketCheck(Bucket bucket) {
             rule -> rule.covers(bucket.settings().keyPrefix()) && days.apply(rule).isPresent());
   }
 
-  private Finding checkPolicy(Optional<String> json) {
+  private Assessment checkPolicy(Optional<String> json) {
     BucketPolicy policy = BucketPolicy.parse(json);
     StorageSettings settings = bucket.settings();
     String arn = "s3:::" + settings.bucket();
@@ -178,8 +178,8 @@ public record BucketCheck(Bucket bucket) {
       missing.add("deletion by others than AdministratorArns");
     }
     return missing.isEmpty()
-        ? new Finding(PASSED, "The bucket policy protects the snapshots.")
-        : new Finding(
+        ? new Assessment(PASSED, "The bucket policy protects the snapshots.")
+        : new Assessment(
             WARNING, "The bucket policy doesn't deny " + String.join(", ", missing) + "." + APPLY);
   }
 }

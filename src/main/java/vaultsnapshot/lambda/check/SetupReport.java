@@ -30,13 +30,12 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
    */
   public record Check(@SerializedName("check") String name, Result result, String finding) {}
 
-  /** Returns whether a backup would probably succeed. */
+  /**
+   * Returns whether a backup would probably succeed. An untried check follows a failed one, or
+   * awaits a backup.
+   */
   public boolean passed() {
-    return checks.stream()
-        .allMatch(check ->
-            check.result() == Result.PASSED
-                || check.result() == Result.WARNING
-                || check.finding().equals(AWAITS_BACKUP));
+    return checks.stream().noneMatch(check -> check.result() == Result.FAILED);
   }
 
   /** Returns the result as indented JSON. */

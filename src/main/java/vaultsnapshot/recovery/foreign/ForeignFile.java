@@ -52,14 +52,14 @@ public final class ForeignFile {
                 : DamagedArchiveException.ofOtherFile(message));
   }
 
-  private String explain(Finding found) {
+  private String explain(Diagnosis found) {
     String steps = found.filters().map(filters -> steps(found, filters)).orElse(found.advice());
     return "%s isn't a plain snapshot. It is %s. %s"
         .formatted(Printable.line(location), String.join(". Inside is ", found.layers()), steps)
         .strip();
   }
 
-  private String steps(Finding found, List<String> filters) {
+  private String steps(Diagnosis found, List<String> filters) {
     String steps =
         found.kind() == Kind.SNAPSHOT
             ? "To get the snapshot out, run this, and use the new file:"

@@ -35,25 +35,26 @@ record Layers(String newFolder) {
    * @param in the whole file
    * @param start its first bytes
    */
-  Optional<Finding> examine(byte[] start, InputStream in) throws IOException {
+  Optional<Diagnosis> examine(byte[] start, InputStream in) throws IOException {
     Format format = Format.of(start);
     if (format == Format.SNAPSHOT) {
       return Optional.empty();
     }
-    Finding found = open(format, start, in, 0);
+    Diagnosis found = open(format, start, in, 0);
     // This is also what a snapshot with a damaged beginning looks like.
     return format == Format.GZIP && found.kind() == Kind.BROKEN && !Format.isRepacked(start)
         ? Optional.empty()
         : Optional.of(found);
   }
 
-  private Finding examine(InputStream content, int depth) throws IOException {
+  private Diagnosis examine(InputStream content, int depth) throws IOException {
     InputStream in = buffer(content);
     byte[] start = peek(in);
     return open(depth > MAX_DEPTH ? Format.UNKNOWN : Format.of(start), start, in, depth);
   }
 
-  private Finding open(Format format, byte[] start, InputStream in, int depth) throws IOException {
+  private Diagnosis open(Format format, byte[] start, InputStream in, int depth)
+      throws IOException {
     try {
       return switch (format) {
         case SNAPSHOT -> verify(in);
@@ -76,13 +77,13 @@ record Layers(String newFolder) {
         case TAR -> openTar(in, depth).inside(format);
         // unzip can't read a pipe.
         case ZIP -> (depth == 0 ? openZip(in, depth) : openZip(in, depth).byHand()).inside(format);
-        default -> Finding.of(format);
+        default -> Diagnosis.of(format);
       };
     } catch (IOException failure) {
       if (isOutage(failure)) {
         throw failure;
       }
-      return Finding.withoutCommand(
+      return Diagnosis.withoutCommand(
           format.description + ", but unpacking it fails",
           Kind.BROKEN,
           "It is probably incomplete or damaged. Copy it again, or use another snapshot.");
@@ -96,26 +97,28 @@ record Layers(String newFolder) {
         || (failure instanceof ExplainedException && !(failure instanceof DamagedArchiveException));
   }
 
-  private static Finding verify(InputStream snapshot) throws IOException {
+  private static Diagnosis verify(InputStream snapshot) throws IOException {
     try {
       ArchiveVerifier.verify(snapshot);
-      return Finding.SNAPSHOT;
+      return Diagnosis.SNAPSHOT;
     } catch (DamagedArchiveException damaged) {
       OptionalLong end = damaged.completeBytes();
       return end.isPresent()
-          ? Finding.SNAPSHOT.named("with other bytes after it").after("head -c " + end.getAsLong())
-          : Finding.withoutCommand("a snapshot", Kind.UNUSABLE, Failures.sentence(damaged));
+          ? Diagnosis.SNAPSHOT
+              .named("with other bytes after it")
+              .after("head -c " + end.getAsLong())
+          : Diagnosis.withoutCommand("a snapshot", Kind.UNUSABLE, Failures.sentence(damaged));
     }
   }
 
-  private Finding unwrap(Format layer, InputStream content, int depth) throws IOException {
-    Finding found = examine(content, depth + 1);
+  private Diagnosis unwrap(Format layer, InputStream content, int depth) throws IOException {
+    Diagnosis found = examine(content, depth + 1);
     // The layer's checksum is at its end.
     content.transferTo(OutputStream.nullOutputStream());
     return found.inside(layer);
   }
 
-  private Finding openTar(InputStream in, int depth) throws IOException {
+  private Diagnosis openTar(InputStream in, int depth) throws IOException {
     Members members = new Members(content -> examine(content, depth + 1));
     TarMembers tar = new TarMembers(in);
     for (Optional<String> name = tar.next();
@@ -126,7 +129,7 @@ record Layers(String newFolder) {
     return members.choose("tar -xOf -", "tar -xf - -C", newFolder);
   }
 
-  private Finding openZip(InputStream in, int depth) throws IOException {
+  private Diagnosis openZip(InputStream in, int depth) throws IOException {
     Members members = new Members(content -> examine(content, depth + 1));
     // Names needn't be UTF-8, and this encoding accepts all bytes.
     try (ZipInputStream zip = new ZipInputStream(in, StandardCharsets.ISO_8859_1)) {

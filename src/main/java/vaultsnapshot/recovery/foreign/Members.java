@@ -28,7 +28,7 @@ final class Members {
   private static final Pattern PLAIN_NAME = Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
 
   private final Examiner examiner;
-  private Optional<Finding> best = Optional.empty();
+  private Optional<Diagnosis> best = Optional.empty();
   private String bestName = "";
   private boolean hasSeveral;
 
@@ -43,7 +43,7 @@ final class Members {
 
   @FunctionalInterface
   interface Examiner {
-    Finding examine(InputStream content) throws IOException;
+    Diagnosis examine(InputStream content) throws IOException;
   }
 
   Members(Examiner examiner) {
@@ -60,9 +60,9 @@ final class Members {
       addPart(name.substring(0, slash), name.substring(slash), content);
       return;
     }
-    Finding found = examiner.examine(content);
+    Diagnosis found = examiner.examine(content);
     candidates += found.kind().compareTo(Kind.OTHER) > 0 ? 1 : 0;
-    int order = found.kind().compareTo(best.map(Finding::kind).orElse(Kind.OTHER));
+    int order = found.kind().compareTo(best.map(Diagnosis::kind).orElse(Kind.OTHER));
     if (order > 0) {
       best = Optional.of(found);
       bestName = name;
@@ -94,9 +94,9 @@ final class Members {
    * @param printOne the command that writes one file of the archive, without that file's name
    * @param unpackAll the command that unpacks the archive, without the folder's name
    */
-  Finding choose(String printOne, String unpackAll, String newFolder) {
+  Diagnosis choose(String printOne, String unpackAll, String newFolder) {
     if (hasFourFiles()) {
-      Finding files = Finding.SNAPSHOT.named("as its four files");
+      Diagnosis files = Diagnosis.SNAPSHOT.named("as its four files");
       // Without the variable, the tar of macOS adds files, which Vault refuses.
       return PLAIN_NAME.matcher(folder + "x").matches()
           ? files.after(
@@ -107,20 +107,20 @@ final class Members {
                       Printable.shellWord(newFolder + "/" + folder),
                       String.join(" ", FOUR_FILES)),
               "gzip")
-          : Finding.withoutCommand(files.layers().getFirst(), Kind.SNAPSHOT, Format.FOUR_FILES);
+          : Diagnosis.withoutCommand(files.layers().getFirst(), Kind.SNAPSHOT, Format.FOUR_FILES);
     }
     if (best.isEmpty()) {
       return hashes.containsKey("state.bin")
-          ? Finding.withoutCommand(
+          ? Diagnosis.withoutCommand(
               "state.bin, but another file of its snapshot is missing or was changed",
               Kind.UNUSABLE,
               Format.FOUR_FILES)
-          : Finding.withoutCommand("nothing that looks like a snapshot", Kind.OTHER, "");
+          : Diagnosis.withoutCommand("nothing that looks like a snapshot", Kind.OTHER, "");
     }
     // Only a verified snapshot is known to be what the user wants. An xz file can be a log.
     boolean hasOthers = candidates > 1 || hashes.containsKey("state.bin");
     boolean isUnsure = hasSeveral || (hasOthers && best.get().kind() != Kind.SNAPSHOT);
-    Finding found = best.get().named(isUnsure ? bestName + ", among others" : bestName);
+    Diagnosis found = best.get().named(isUnsure ? bestName + ", among others" : bestName);
     return isUnsure || !PLAIN_NAME.matcher(bestName).matches()
         ? found.byHand()
         : found.after(printOne + " " + Printable.shellWord(bestName));

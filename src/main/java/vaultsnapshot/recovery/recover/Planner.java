@@ -58,7 +58,7 @@ import vaultsnapshot.recovery.write.references.ReferenceCheck;
  */
 final class Planner {
   private final RecoveryRequest request;
-  private final Engines snapshot;
+  private final Engines older;
   private final LiveEngines liveEngines;
   private final Runnable onCompared;
   private final Findings findings;
@@ -66,10 +66,13 @@ final class Planner {
   private final OnlinePlanner online;
 
   Planner(
-      RecoveryRequest typed, OpenSnapshot older, Task<PresentCluster> cluster, IntConsumer progress)
+      RecoveryRequest typed,
+      OpenSnapshot opened,
+      Task<PresentCluster> cluster,
+      IntConsumer progress)
       throws IOException {
-    older.namespace(typed.api().namespace()); // Explains if it doesn't exist.
-    this.snapshot = new Engines(older);
+    opened.namespace(typed.api().namespace()); // Explains if it doesn't exist.
+    this.older = new Engines(opened);
     this.request =
         new RecoveryRequest(
             typed.api(),
@@ -82,8 +85,8 @@ final class Planner {
     this.onCompared = () -> progress.accept(compared.incrementAndGet());
     this.findings = new Findings(request, onCompared);
     this.pausePlanner =
-        new PausePlanner(request, snapshot, findings, Planner::isWritableByApi, cluster);
-    this.online = new OnlinePlanner(request, snapshot, liveEngines, findings);
+        new PausePlanner(request, older, findings, Planner::isWritableByApi, cluster);
+    this.online = new OnlinePlanner(request, older, liveEngines, findings);
   }
 
   RecoveryPlan plan() throws IOException, InterruptedException {
@@ -100,7 +103,7 @@ final class Planner {
     requireUsedExclusions();
     checkRevocations(routes);
     return checkReferences(
-        readIdentities(pauses), new SimilarPaths(snapshot, request::show).suggest(absent));
+        readIdentities(pauses), new SimilarPaths(older, request::show).suggest(absent));
   }
 
   /** Only the snapshot shows where a namespace ends, and how the server has stored a name. */
@@ -109,7 +112,7 @@ final class Planner {
     List<String> excluded =
         typed.excluded().stream().map(path -> spell(WantedPath.of(path)).path()).toList();
     Map<String, String> stored =
-        new SimilarPaths(snapshot, UnaryOperator.identity())
+        new SimilarPaths(older, UnaryOperator.identity())
             .resolve(
                 Stream.concat(paths.stream().map(WantedPath::path), excluded.stream())
                     .collect(Collectors.toSet()));
@@ -121,9 +124,9 @@ final class Planner {
   }
 
   private WantedPath spell(WantedPath typed) {
-    String namespace = snapshot.namespaceOf(typed.path());
+    String namespace = older.namespaceOf(typed.path());
     WantedPath path = typed.spelledIn(FullPath.prefixOf(namespace));
-    Optional<Engine> engine = snapshot.owning(path.path());
+    Optional<Engine> engine = older.owning(path.path());
     return engine.isPresent() && Router.isEngine(path, engine.get()) ? path.asFolder() : path;
   }
 
@@ -133,7 +136,7 @@ final class Planner {
   }
 
   private Map<WantedPath, Route> chooseRoutes() throws IOException, InterruptedException {
-    Router router = new Router(request, snapshot, new RunningCluster());
+    Router router = new Router(request, older, new RunningCluster());
     Map<WantedPath, Route> routes = new LinkedHashMap<>();
     for (WantedPath path : request.selection().paths()) {
       routes.put(path, router.routeOf(path));
@@ -235,7 +238,7 @@ final class Planner {
       }
     }
     for (Map.Entry<String, List<WantedPath>> paths : byEngine.entrySet()) {
-      absent.putAll(online.plan(snapshot.owning(paths.getKey()).orElseThrow(), paths.getValue()));
+      absent.putAll(online.plan(older.owning(paths.getKey()).orElseThrow(), paths.getValue()));
     }
     return absent;
   }
@@ -271,7 +274,7 @@ final class Planner {
           pauses ? Optional.of(pausePlanner.presentEngines()) : Optional.empty();
       planners.add(
           new IdentityPlanner(
-              request, snapshot, paths.getKey(), paths.getValue(), fresh, returning, onCompared));
+              request, older, paths.getKey(), paths.getValue(), fresh, returning, onCompared));
     }
     return planners;
   }
@@ -313,7 +316,7 @@ final class Planner {
     List<Engine> engines =
         routes.values().stream().flatMap(route -> engineOf(route).stream()).distinct().toList();
     StoredIssuers.findRevoked(
-            snapshot,
+            older,
             engines,
             (_, issuer) -> request.selection().contains(issuer.path().text()),
             liveEngines)
@@ -354,12 +357,12 @@ final class Planner {
       throws IOException, InterruptedException {
     return AccessChanges.of(
         all.decisions().keySet().stream().filter(all::writes).toList(),
-        List.of(snapshot),
+        List.of(older),
         namespace ->
             pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
                 ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
                 : LiveHolders.read(request.api().in(namespace)),
-        pause.secretIdsFrom(snapshot),
+        pause.secretIdsFrom(older),
         request::show);
   }
 
@@ -367,7 +370,7 @@ final class Planner {
       throws IOException, InterruptedException {
     // A login method is moved back to its old path, or gives way to the one that had its path.
     Predicate<Engine> losesTokens =
-        method -> all.writes(snapshot.byUuid(method.uuid()).orElse(method).fullPath());
+        method -> all.writes(older.byUuid(method.uuid()).orElse(method).fullPath());
     Predicate<String> isReplaced =
         path ->
             Optional.ofNullable(all.decisions().get(path))

@@ -29,7 +29,7 @@ final class Router {
           "It lies outside all engines, so only 'restore' can bring it back.");
 
   private final RecoveryRequest request;
-  private final Engines snapshot;
+  private final Engines older;
   private final Cluster cluster;
 
   /** What the router asks about the running cluster. */
@@ -46,9 +46,9 @@ final class Router {
     boolean isMovedOrHasData(Engine engine) throws IOException, InterruptedException;
   }
 
-  Router(RecoveryRequest request, Engines snapshot, Cluster cluster) {
+  Router(RecoveryRequest request, Engines older, Cluster cluster) {
     this.request = request;
-    this.snapshot = snapshot;
+    this.older = older;
     this.cluster = cluster;
   }
 
@@ -56,13 +56,13 @@ final class Router {
    * @throws ExplainedException if the options don't fit the path
    */
   Route routeOf(WantedPath wanted) throws IOException, InterruptedException {
-    String namespace = snapshot.namespaceOf(wanted.path());
+    String namespace = older.namespaceOf(wanted.path());
     Optional<String> refusal = whyRefused(wanted, namespace);
     if (refusal.isPresent()) {
       return new Route.Refused(refusal.get());
     }
-    Namespace home = snapshot.namespace(namespace).orElseThrow();
-    Optional<Engine> owner = snapshot.owning(wanted.path());
+    Namespace home = older.namespace(namespace).orElseThrow();
+    Optional<Engine> owner = older.owning(wanted.path());
     if (owner.isEmpty()) {
       return new Route.Absent(
           "%s isn't in this snapshot. Its engines and login methods are: %s"
@@ -111,7 +111,7 @@ final class Router {
   private Optional<String> whyRefused(WantedPath wanted, String namespace)
       throws IOException, InterruptedException {
     String prefix = FullPath.prefixOf(namespace);
-    if (snapshot.namespace(namespace).isEmpty()) {
+    if (older.namespace(namespace).isEmpty()) {
       return Optional.of(
           "Its namespace has its own unseal keys, so only 'restore' can bring it back.");
     }
@@ -142,7 +142,7 @@ final class Router {
     }
     // The API brings the key of a CA back only together with that CA.
     if (kind == ApiKind.PKI && name.matches("(?s)key/.+") && !wanted.isCopy()) {
-      return StoredIssuers.isPendingKey(snapshot, engine, name.substring("key/".length()));
+      return StoredIssuers.isPendingKey(older, engine, name.substring("key/".length()));
     }
     return kind.reaches(name);
   }
@@ -177,7 +177,7 @@ final class Router {
 
   /** Backups go on after the mistake, so an older snapshot has the data. */
   private Optional<Route> absentIfEmpty(Engine engine) throws IOException, InterruptedException {
-    if (!cluster.hasEngineAt(engine) || !snapshot.home(engine).isEmpty(engine.mount())) {
+    if (!cluster.hasEngineAt(engine) || !older.home(engine).isEmpty(engine.mount())) {
       return Optional.empty();
     }
     return Optional.of(

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /** Finds the items that people mean if they don't type their paths as {@code diff} prints them. */
-record SimilarPaths(Engines snapshot, UnaryOperator<String> show) {
+record SimilarPaths(Engines older, UnaryOperator<String> show) {
   private static final int MAX_SUGGESTED = 5;
 
   /** Rating all names takes long, and nobody reads more lists than these. */
@@ -46,7 +46,7 @@ record SimilarPaths(Engines snapshot, UnaryOperator<String> show) {
     Map<String, String> byLowerCase = new HashMap<>();
     Set<Engine> engines = new HashSet<>();
     for (String path : typed) {
-      snapshot
+      older
           .owning(path)
           .filter(engine -> mayHaveOtherSpelling(engine, path))
           .ifPresent(engine -> {
@@ -102,10 +102,10 @@ record SimilarPaths(Engines snapshot, UnaryOperator<String> show) {
     Map<String, String> engines = new HashMap<>();
     lists
         .keySet()
-        .forEach(path ->
-            snapshot.owning(path).ifPresent(engine -> engines.put(path, engine.fullPath())));
+        .forEach(
+            path -> older.owning(path).ifPresent(engine -> engines.put(path, engine.fullPath())));
     search(
-        absent.isEmpty() ? List.of() : snapshot.all(),
+        absent.isEmpty() ? List.of() : older.all(),
         (path, _) -> {
           Optional.ofNullable(byName.get(nameOf(path)))
               .ifPresent(found -> found.add(show.apply(path)));
@@ -137,7 +137,7 @@ record SimilarPaths(Engines snapshot, UnaryOperator<String> show) {
   private Optional<String> explainAsPart(String path, Set<String> items) {
     return Optional.of(parentOf(path))
         .filter(items::contains)
-        .filter(item -> !snapshot.owning(item).orElseThrow().mount().type().matches("kv|generic"))
+        .filter(item -> !older.owning(item).orElseThrow().mount().type().matches("kv|generic"))
         .map(item ->
             "%s comes back only as a part of %s. Type that path."
                 .formatted(
@@ -158,12 +158,12 @@ record SimilarPaths(Engines snapshot, UnaryOperator<String> show) {
     if (engines.isEmpty()) {
       return;
     }
-    RecordNames names = new RecordNames(snapshot.snapshot());
-    Instant takenAt = snapshot.snapshot().takenAt();
+    RecordNames names = new RecordNames(older.snapshot());
+    Instant takenAt = older.snapshot().takenAt();
     List<String> folders =
-        Stream.concat(engines.stream().map(snapshot::folderOf), snapshot.workflowFolders().stream())
+        Stream.concat(engines.stream().map(older::folderOf), older.workflowFolders().stream())
             .toList();
-    snapshot
+    older
         .snapshot()
         .scan(
             folders,

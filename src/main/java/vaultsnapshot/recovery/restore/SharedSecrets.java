@@ -103,7 +103,7 @@ record SharedSecrets(
 
   private void add(Mount engine, RecordName name, Content<byte[]> content, Instant takenAt)
       throws IOException {
-    if (name.type().path().equals("rotated passwords")) {
+    if (name.type().isRotatedPassword()) {
       // The engines for AWS and Active Directory store them beside their roles.
       String role = name.enginePath() + name.name().replaceFirst("creds/", "roles/");
       passwords.put(

@@ -65,12 +65,8 @@ public final class Engines {
 
   /** Returns the path of the namespace that has a path, without a slash at its end. */
   public String namespaceOf(String path) {
-    String longest = "";
-    for (String prefix : namespacePrefixes) {
-      if (path.startsWith(prefix) && prefix.length() > longest.length()) {
-        longest = prefix;
-      }
-    }
+    String longest =
+        Folders.upFrom(path).stream().filter(namespacePrefixes::contains).findFirst().orElse("");
     return longest.isEmpty() ? "" : longest.substring(0, longest.length() - 1);
   }
 

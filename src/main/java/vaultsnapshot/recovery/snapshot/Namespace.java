@@ -32,8 +32,6 @@ public final class Namespace {
   private final String folder;
   private final List<Mount> mounts;
 
-  private record Stored(String uuid, String path) {}
-
   private Namespace(OpenSnapshot snapshot, String path, String folder) throws IOException {
     this.path = path;
     this.snapshot = snapshot;
@@ -72,21 +70,7 @@ public final class Namespace {
 
   /** Returns the folders of all namespaces by their paths, except those below one with own keys. */
   public static Map<String, String> folders(OpenSnapshot snapshot) throws IOException {
-    Map<String, String> folders = new TreeMap<>();
-    addChildren(snapshot, "", folders);
-    return folders;
-  }
-
-  private static void addChildren(OpenSnapshot snapshot, String parent, Map<String, String> folders)
-      throws IOException {
-    for (String key : snapshot.keys(parent + LIST)) {
-      Stored child = snapshot.read(key, Stored.class).orElseThrow();
-      String folder = "namespaces/" + child.uuid() + "/";
-      folders.put(child.path(), folder);
-      if (!hasOwnKeys(snapshot, folder)) {
-        addChildren(snapshot, folder, folders);
-      }
-    }
+    return snapshot.namespaceFolders().of(snapshot);
   }
 
   /** Returns the paths of the namespaces whose API an administrator has locked. */

@@ -48,9 +48,35 @@ public record OpenSnapshot(
     List<byte[]> unsealKeys,
     SealKeyUnwrapper unwrapper,
     List<Seal> seals,
-    boolean isAuthentic)
+    boolean isAuthentic,
+    NamespaceFolders namespaceFolders)
     implements AutoCloseable {
   public static final String CLUSTER = "core/cluster/local/info";
+
+  public OpenSnapshot(
+      SealedSnapshot.Archive archive,
+      SortedMap<String, byte[]> entries,
+      Keyring keyring,
+      byte[] rootKeys,
+      SealedMessage rootKeyMessage,
+      byte[] sealKey,
+      List<byte[]> unsealKeys,
+      SealKeyUnwrapper unwrapper,
+      List<Seal> seals,
+      boolean isAuthentic) {
+    this(
+        archive,
+        entries,
+        keyring,
+        rootKeys,
+        rootKeyMessage,
+        sealKey,
+        unsealKeys,
+        unwrapper,
+        seals,
+        isAuthentic,
+        new NamespaceFolders());
+  }
 
   /** Opens another snapshot of the cluster with a copy of these keys. */
   OpenSnapshot keysFor(

@@ -44,7 +44,7 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
  * first one must stay open.
  */
 public final class Accident {
-  private final Engines first;
+  private final Engines older;
   private final RecordNames names;
   private final Scope scope;
   private final List<ChangedItem> changes;
@@ -65,14 +65,14 @@ public final class Accident {
       throw new InvalidInputException(
           "Arguments", "FROM is the later snapshot. Name the one before the accident first");
     }
-    this.first = new Engines(from);
+    this.older = new Engines(from);
     this.names = new RecordNames(from);
     this.scope = new Scope(FullPath.prefixOf(namespace), "");
     requireSameCluster(to);
     this.versions = Stream.of(ServerVersion.of(from), ServerVersion.of(to)).distinct().toList();
     SnapshotDiff diff = SnapshotDiff.withExpiries(from, to, scope);
     this.changes = diff.items();
-    this.touched = new TouchedItems(first, names);
+    this.touched = new TouchedItems(older, names);
     // A snapshot from a pause has that pause's quotas.
     if (!diff.paused()) {
       touched.addQuotas();
@@ -86,22 +86,22 @@ public final class Accident {
         touched.add(item.source(), item.ids());
       }
     }
-    this.before = touched.readFrom(first, Map.of());
+    this.before = touched.readFrom(older, Map.of());
     Engines second = new Engines(to);
     this.after =
         touched.readFrom(second, Map.of()).withSecrets(touched.readSecrets(second, _ -> true));
   }
 
   private void requireSameCluster(OpenSnapshot other) throws IOException {
-    if (!first.snapshot().clusterId().equals(other.clusterId())) {
+    if (!older.snapshot().clusterId().equals(other.clusterId())) {
       throw new ExplainedException(
           "A snapshot comes from another cluster than the one at VAULT_ADDR. 'undo' works only in the snapshots' own cluster.");
     }
   }
 
   /** Returns the snapshot before the accident. */
-  public Engines first() {
-    return first;
+  public Engines older() {
+    return older;
   }
 
   /** Returns the server's version, or both if it was upgraded between the snapshots. */
@@ -116,7 +116,7 @@ public final class Accident {
 
   /** Returns what {@code diff} shows from the first snapshot to a fresh one. */
   public SnapshotDiff changesUntil(OpenSnapshot fresh) throws IOException {
-    return SnapshotDiff.between(first.snapshot(), fresh, scope);
+    return SnapshotDiff.between(older.snapshot(), fresh, scope);
   }
 
   /** Returns the entities and groups that memberships and aliases of the accident can name. */
@@ -136,7 +136,7 @@ public final class Accident {
   public ThreeStates with(PresentCluster cluster) throws IOException, InterruptedException {
     Engines fresh = cluster.engines();
     requireSameCluster(fresh.snapshot());
-    ClusterState old = addLostRecords(fresh) ? touched.readFrom(first, Map.of()) : before;
+    ClusterState old = addLostRecords(fresh) ? touched.readFrom(older, Map.of()) : before;
     Map<String, FullPath> quotaPaths = new HashMap<>();
     cluster
         .limits()
@@ -148,7 +148,7 @@ public final class Accident {
     // The old value of a secret that is still gone is compared with nothing.
     Predicate<String> needsValue =
         id -> after.secrets().containsKey(id) || now.secrets().containsKey(id);
-    return new ThreeStates(old.withSecrets(touched.readSecrets(first, needsValue)), after, now);
+    return new ThreeStates(old.withSecrets(touched.readSecrets(older, needsValue)), after, now);
   }
 
   /**
@@ -157,7 +157,7 @@ public final class Accident {
    */
   private boolean addLostRecords(Engines fresh) throws IOException {
     boolean hasAny = false;
-    Instant takenAt = first.snapshot().takenAt();
+    Instant takenAt = older.snapshot().takenAt();
     for (MountedEngine old : before.engines().values()) {
       Optional<String> folder = Optional.of(old.folder());
       Optional<MountedEngine> then = after.engine(old.uuid());
@@ -165,7 +165,7 @@ public final class Accident {
           || !fresh.byUuid(old.uuid()).map(fresh::folderOf).equals(folder)) {
         continue;
       }
-      Namespace home = first.home(old.engine());
+      Namespace home = older.home(old.engine());
       try (EntryReader records = home.open();
           EntryReader present = new EntryReader(fresh.snapshot().archive().open())) {
         while (records.next(old.folder())) {
@@ -191,12 +191,12 @@ public final class Accident {
   public Merge merge(ThreeStates states, PresentCluster cluster, Choice choice)
       throws IOException, InterruptedException {
     Merge records = Merge.of(states, choice);
-    ReturnedItems returned = new ReturnedItems(first, names, states, cluster, choice);
+    ReturnedItems returned = new ReturnedItems(older, names, states, cluster, choice);
     return Merge.join(
             Stream.of(
                 records,
                 returned.findFollowUps(),
-                new LimitedVersions(first, states, cluster.engines(), choice, records).find()))
+                new LimitedVersions(older, states, cluster.engines(), choice, records).find()))
         .plus(returned.findRevokedCas())
         .plus(findUnwritten(choice));
   }

@@ -35,13 +35,13 @@ public final class ChoiceCheck {
       }
       // An engine that was deleted is one change, whatever it contained.
       if (item.change().isEngine() && item.change().kind() == Change.Kind.DELETED) {
-        Engine engine = accident.first().owning(item.paths().iterator().next()).orElseThrow();
+        Engine engine = accident.older().owning(item.paths().iterator().next()).orElseThrow();
         boolean reachesInside =
             choice.wantsPartOf(engine.path())
                 || choice.excludesPartOf(engine.path())
                 || choice.oldCredentials().stream().anyMatch(engine.path()::contains);
         if (reachesInside) {
-          EngineItem.allOf(accident.first(), engine)
+          EngineItem.allOf(accident.older(), engine)
               .forEach(inner -> changed.add(inner.item().path()));
         }
       }

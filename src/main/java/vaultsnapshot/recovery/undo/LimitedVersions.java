@@ -36,7 +36,7 @@ import vaultsnapshot.recovery.write.api.SecretLimits;
 final class LimitedVersions {
   private static final List<String> LIMITS = List.of("delete_version_after", "max_versions");
 
-  private final Engines first;
+  private final Engines older;
   private final ThreeStates states;
   private final Engines fresh;
   private final Choice choice;
@@ -62,15 +62,15 @@ final class LimitedVersions {
   }
 
   /**
-   * A secret that had all its versions from {@code first} on, but now has none before {@code end}.
+   * A secret that had all its versions from {@code start} on, but now has none before {@code end}.
    */
-  private record Gap(ItemRef item, long first, long end) {}
+  private record Gap(ItemRef item, long start, long end) {}
 
   /**
    * @param records the merge of the settings themselves
    */
-  LimitedVersions(Engines first, ThreeStates states, Engines fresh, Choice choice, Merge records) {
-    this.first = first;
+  LimitedVersions(Engines older, ThreeStates states, Engines fresh, Choice choice, Merge records) {
+    this.older = older;
     this.states = states;
     this.fresh = fresh;
     this.choice = choice;
@@ -86,8 +86,8 @@ final class LimitedVersions {
   Merge find() throws IOException {
     Map<String, Map<String, Limits>> ofSecrets = findChangedSecrets();
     List<Merge> found = new ArrayList<>();
-    for (Engine old : first.all()) {
-      Optional<KvMount> mount = KvMount.of(old.mount(), first.home(old)).filter(KvMount::versioned);
+    for (Engine old : older.all()) {
+      Optional<KvMount> mount = KvMount.of(old.mount(), older.home(old)).filter(KvMount::versioned);
       Optional<Engine> present = fresh.byUuid(old.uuid());
       if (mount.isPresent() && present.isPresent()) {
         Optional<Limits> ofEngine = findChangeOf(old, mount.get());
@@ -114,7 +114,7 @@ final class LimitedVersions {
         .from
         .secrets()
         .forEach((id, old) -> {
-          FullPath path = first.byUuid(old.engine()).orElseThrow().path().resolve(old.name());
+          FullPath path = older.byUuid(old.engine()).orElseThrow().path().resolve(old.name());
           Optional.ofNullable(states.to.secrets().get(id))
               .map(damaged -> new Limits(old.settings(), damaged.settings()))
               .filter(limits -> goBack(limits, ItemRef.of(id, path)))
@@ -147,7 +147,7 @@ final class LimitedVersions {
       Engine old, Engine present, KvMount mount, Limits engine, Map<String, Limits> secrets)
       throws IOException {
     // The snapshot's time is rounded to seconds.
-    Instant since = first.snapshot().takenAt().minusSeconds(1);
+    Instant since = older.snapshot().takenAt().minusSeconds(1);
     List<Wanted> kept = new ArrayList<>();
     Map<String, Gap> gaps = new HashMap<>();
     fresh
@@ -158,7 +158,7 @@ final class LimitedVersions {
               KvMetadata secret = KvMetadata.read(key, content.read());
               ItemRef item =
                   ItemRef.of(
-                      first.folderOf(old) + secret.name(), old.path().resolve(secret.name()));
+                      older.folderOf(old) + secret.name(), old.path().resolve(secret.name()));
               if (choice.excludes(item)) {
                 return;
               }
@@ -187,7 +187,7 @@ final class LimitedVersions {
   /** Names the removed versions that can still be read. */
   private List<Leftover> findInFirstSnapshot(Map<String, Gap> gaps) throws IOException {
     List<Leftover> removed = new ArrayList<>();
-    first
+    older
         .snapshot()
         .scan(
             gaps.keySet(),
@@ -196,7 +196,7 @@ final class LimitedVersions {
               if (gap != null) {
                 List<String> versions =
                     KvMetadata.read(key, content.read()).readableVersions().stream()
-                        .filter(number -> number >= gap.first() && number < gap.end())
+                        .filter(number -> number >= gap.start() && number < gap.end())
                         .map(String::valueOf)
                         .toList();
                 if (!versions.isEmpty()) {

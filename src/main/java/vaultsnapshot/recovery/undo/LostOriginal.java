@@ -50,7 +50,7 @@ public final class LostOriginal {
             .filter(
                 item -> item.change().kind() == Change.Kind.DELETED || item.change().createdAgain())
             .toList();
-    OpenSnapshot from = accident.first().snapshot();
+    OpenSnapshot from = accident.older().snapshot();
     Set<String> keys =
         lost.stream()
             .map(ChangedItem::source)

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.write.pause.RestoredMount;
 
 /** Finds what deleted CAs and static roles need beyond their own records. */
 record ReturnedItems(
-    Engines first, RecordNames names, ThreeStates states, PresentCluster cluster, Choice choice) {
+    Engines older, RecordNames names, ThreeStates states, PresentCluster cluster, Choice choice) {
   private static final String ISSUERS = "config/issuer/";
   private static final String STATIC_ROLES = "static-role/";
 
@@ -39,8 +39,8 @@ record ReturnedItems(
   /** Returns the deleted CAs that the CA above them has revoked. No write can change that. */
   List<Leftover> findRevokedCas() throws IOException, InterruptedException {
     return StoredIssuers.findRevoked(
-            first,
-            first.all(),
+            older,
+            older.all(),
             this::isChosenAndDeleted,
             new LiveEngines(cluster.session().data("")))
         .keySet()
@@ -60,12 +60,12 @@ record ReturnedItems(
   /** Returns the requests that are still missing for items that are back. */
   Merge findFollowUps() throws IOException {
     List<Wanted> wanted = new ArrayList<>();
-    for (Engine old : first.all()) {
+    for (Engine old : older.all()) {
       Optional<Engine> present =
           cluster
               .engines()
               .byUuid(old.uuid())
-              .filter(now -> cluster.engines().folderOf(now).equals(first.folderOf(old)));
+              .filter(now -> cluster.engines().folderOf(now).equals(older.folderOf(old)));
       if (present.isPresent() && old.mount().type().equals("pki")) {
         wanted.addAll(findMissingLists(old, present.get()));
       } else if (present.isPresent() && RestoredMount.hasStaticRoles(old.mount())) {
@@ -76,13 +76,13 @@ record ReturnedItems(
   }
 
   private List<Wanted> findMissingLists(Engine old, Engine present) throws IOException {
-    Map<String, StoredItem> issuers = read(first, old, ISSUERS);
+    Map<String, StoredItem> issuers = read(older, old, ISSUERS);
     issuers.values().removeIf(issuer -> !isChosenAndDeleted(old, refOf(issuer)));
     if (issuers.isEmpty()) {
       return List.of();
     }
     issuers.keySet().retainAll(read(cluster.engines(), present, ISSUERS).keySet());
-    issuers.keySet().retainAll(issuersWithList(first, old));
+    issuers.keySet().retainAll(issuersWithList(older, old));
     issuers.keySet().removeAll(issuersWithList(cluster.engines(), present));
     return issuers.values().stream()
         .<Wanted>map(issuer -> new Wanted.RevocationList(refOf(issuer), present))
@@ -99,7 +99,7 @@ record ReturnedItems(
 
   /** The other system can have got a newer password between the snapshot and the accident. */
   private List<Wanted> findOldPasswords(Engine old, Engine present) throws IOException {
-    Map<String, StoredItem> roles = read(first, old, STATIC_ROLES);
+    Map<String, StoredItem> roles = read(older, old, STATIC_ROLES);
     roles
         .values()
         .removeIf(role -> !isChosenAndDeleted(old, refOf(role)) && !wasRotatedInAccident(role));

@@ -32,8 +32,8 @@ final class TouchedItems {
   private static final Set<Form> PARTS =
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
 
-  private final Engines first;
-  private final RecordNames firstNames;
+  private final Engines older;
+  private final RecordNames olderNames;
 
   /** The IDs and the keys of the items that have records of their own. */
   private final Set<String> items = new HashSet<>();
@@ -47,11 +47,11 @@ final class TouchedItems {
   private final Map<String, Map<String, RecordName>> secrets = new HashMap<>();
 
   /**
-   * @param first the snapshot before the accident
+   * @param older the snapshot before the accident
    */
-  TouchedItems(Engines first, RecordNames firstNames) {
-    this.first = first;
-    this.firstNames = firstNames;
+  TouchedItems(Engines older, RecordNames olderNames) {
+    this.older = older;
+    this.olderNames = olderNames;
   }
 
   /**
@@ -70,7 +70,7 @@ final class TouchedItems {
     } else if (form == Form.KV_METADATA || form == Form.OPAQUE) {
       String name = ids.iterator().next().substring(source.folder().length());
       secrets.computeIfAbsent(source.folder(), _ -> new HashMap<>()).put(name, source);
-    } else if (firstNames.canGoBack(source) && !PARTS.contains(form)) {
+    } else if (olderNames.canGoBack(source) && !PARTS.contains(form)) {
       items.addAll(ids);
       items.add(source.key());
       // The other folders of sys/ can have millions of tokens and leases.
@@ -112,7 +112,7 @@ final class TouchedItems {
     for (Engine engine : engines.all()) {
       String folder = engines.folderOf(engine);
       boolean isNewAndEmpty =
-          first.byUuid(engine.uuid()).isEmpty()
+          older.byUuid(engine.uuid()).isEmpty()
               && !engine.mount().isPermanent()
               && engines.home(engine).isEmpty(engine.mount());
       mounted.put(engine.uuid(), new MountedEngine(engine, folder, isNewAndEmpty));

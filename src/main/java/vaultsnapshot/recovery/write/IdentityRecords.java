@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * of a namespace take the same way: the API if that keeps every ID, and otherwise the pause.
  */
 public final class IdentityRecords {
-  private final Engines first;
+  private final Engines older;
   private final String namespace;
 
   /** The folders of the engines whose identities are written in the pause. */
@@ -36,9 +36,9 @@ public final class IdentityRecords {
   /**
    * @param namespace the one in which the user types paths
    */
-  public IdentityRecords(Engines first, Engines fresh, List<Wanted> all, String namespace)
+  public IdentityRecords(Engines older, Engines fresh, List<Wanted> all, String namespace)
       throws IOException {
-    this.first = first;
+    this.older = older;
     this.namespace = namespace;
     Set<String> totpKeys = new HashSet<>();
     for (Wanted write : all) {
@@ -47,7 +47,7 @@ public final class IdentityRecords {
         totpKeys.addAll(totpKeysOf(identity));
       }
     }
-    this.oldTotpKeys = first.snapshot().getAll(totpKeys);
+    this.oldTotpKeys = older.snapshot().getAll(totpKeys);
     this.presentTotpKeys = fresh.snapshot().getAll(totpKeys);
   }
 
@@ -67,7 +67,7 @@ public final class IdentityRecords {
       return PauseContent.NOTHING;
     }
     String shown = write.item().path().typedIn(namespace);
-    String system = first.system(write.namespace()).uuid();
+    String system = older.system(write.namespace()).uuid();
     List<RecordChange> keys =
         totpKeysOf(write).stream()
             .filter(oldTotpKeys::containsKey)
@@ -93,7 +93,7 @@ public final class IdentityRecords {
   }
 
   private List<String> totpKeysOf(Wanted.EntityOrGroup write) {
-    String folder = first.folderOf(first.system(write.namespace()));
+    String folder = older.folderOf(older.system(write.namespace()));
     return write.wanted().stream()
         .filter(_ -> write.oldMfaSecrets())
         .flatMap(entity -> entity.mfaMethods().stream())

@@ -74,23 +74,16 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
                         Printable.shellWord(alarm.alarmName()))));
       }
     }
-    List<String> notes = new ArrayList<>();
-    for (Finding finding : checkDelivery(names)) {
+    List<Finding> findings = checkDelivery(names);
+    for (Finding finding : findings) {
       switch (finding.result()) {
-        case FAILED -> {
-          states.add("no mail");
-          problems.add(new Problem(Severity.WARNING, finding.text()));
-        }
-        case WARNING -> {
-          states.add(Health.UNKNOWN);
-          problems.add(new Problem(Severity.UNKNOWN, finding.text()));
-        }
-        case NOTE, NOT_TRIED -> notes.add(finding.text());
-        case PASSED -> {}
+        case FAILED -> states.add("no mail");
+        case WARNING -> states.add(Health.UNKNOWN);
+        case NOTE, NOT_TRIED, PASSED -> {}
       }
     }
     String state = states.isEmpty() ? "none" : String.join(", ", new LinkedHashSet<>(states));
-    return new Health(state, Optional.empty(), problems, notes);
+    return new Health(state, Optional.empty(), problems, findings);
   }
 
   /** Follows the way from an alarm to a person. */

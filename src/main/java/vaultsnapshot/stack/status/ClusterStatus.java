@@ -51,6 +51,21 @@ public record ClusterStatus(
         alarms);
   }
 
+  /** Leaves out what {@code check} finds by itself. */
+  public ClusterStatus withoutStackChecks() {
+    return new ClusterStatus(
+        cluster,
+        stack,
+        region,
+        version,
+        lastBackup,
+        schedule,
+        lastAudit,
+        copy,
+        restoreTest,
+        alarms.withoutStackChecks());
+  }
+
   public List<Health> columns() {
     return List.of(lastBackup, schedule, lastAudit, copy, restoreTest, alarms);
   }

@@ -2,11 +2,15 @@ package vaultsnapshot.stack.status;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.AwsAnswer;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.stack.StackCheck;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Result;
 import vaultsnapshot.stack.status.Problem.Severity;
 
 /**
@@ -14,10 +18,10 @@ import vaultsnapshot.stack.status.Problem.Severity;
  *
  * @param state a few words, such as "switched off"
  * @param time when the backup, the audit or the test ran
- * @param notes what wasn't checked because of a missing permission. This is no problem
+ * @param findings whether the alarms reach somebody
  */
 public record Health(
-    String state, Optional<Instant> time, List<Problem> problems, List<String> notes) {
+    String state, Optional<Instant> time, List<Problem> ownProblems, List<Finding> findings) {
   public static final String OK = "ok";
   static final String UNKNOWN = "unknown";
 
@@ -52,6 +56,36 @@ public record Health(
   }
 
   Health at(Instant when) {
-    return new Health(state, Optional.of(when), problems, notes);
+    return new Health(state, Optional.of(when), ownProblems, findings);
+  }
+
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>(ownProblems);
+    for (Finding finding : findings) {
+      if (finding.result() == Result.FAILED || finding.result() == Result.WARNING) {
+        problems.add(
+            new Problem(
+                finding.result() == Result.FAILED ? Severity.WARNING : Severity.UNKNOWN,
+                finding.text()));
+      }
+    }
+    return problems;
+  }
+
+  /** Returns what wasn't checked because of a missing permission. This is no problem. */
+  List<String> notes() {
+    return findings.stream()
+        .filter(finding -> finding.result() == Result.NOTE || finding.result() == Result.NOT_TRIED)
+        .map(Finding::text)
+        .toList();
+  }
+
+  /** Leaves out the findings that {@code check} makes too. */
+  Health withoutStackChecks() {
+    return new Health(
+        state,
+        time,
+        ownProblems,
+        findings.stream().filter(finding -> !StackCheck.isOwn(finding)).toList());
   }
 }

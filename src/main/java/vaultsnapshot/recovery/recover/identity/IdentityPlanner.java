@@ -44,7 +44,7 @@ import vaultsnapshot.recovery.write.pause.PauseContent;
  */
 public final class IdentityPlanner {
   private final RecoveryRequest request;
-  private final Engines snapshot;
+  private final Engines older;
   private final MountedEngine engine;
   private final Optional<Engines> fresh;
   private final boolean isOtherCluster;
@@ -68,7 +68,7 @@ public final class IdentityPlanner {
    */
   public IdentityPlanner(
       RecoveryRequest request,
-      Engines snapshot,
+      Engines older,
       Engine identities,
       Set<String> paths,
       Optional<Engines> pause,
@@ -76,9 +76,9 @@ public final class IdentityPlanner {
       Runnable onRead)
       throws IOException, InterruptedException {
     this.request = request;
-    this.snapshot = snapshot;
+    this.older = older;
 
-    this.engine = new MountedEngine(identities, snapshot.folderOf(identities), false);
+    this.engine = new MountedEngine(identities, older.folderOf(identities), false);
     LiveEngines live = new LiveEngines(request.api());
     // A cluster that was restored from this one has the same engine, and the same IDs.
     this.isOtherCluster =
@@ -86,7 +86,7 @@ public final class IdentityPlanner {
             .filter(other -> !other.uuid().equals(identities.uuid()))
             .isPresent();
     this.fresh = pause.filter(_ -> !isOtherCluster);
-    this.old = IdentityStore.read(snapshot.snapshot(), engine.folder());
+    this.old = IdentityStore.read(older.snapshot(), engine.folder());
     for (Identity identity : old.all()) {
       identity
           .itemPaths()
@@ -108,9 +108,9 @@ public final class IdentityPlanner {
                 new LinkedHashSet<>(wanted.values()),
                 onRead);
 
-    for (Engine method : snapshot.all()) {
+    for (Engine method : older.all()) {
       if (method.mount().isLogin() && method.namespace().equals(identities.namespace())) {
-        methods.put(method.uuid(), new MountedEngine(method, snapshot.folderOf(method), false));
+        methods.put(method.uuid(), new MountedEngine(method, older.folderOf(method), false));
         if (returning.contains(method.uuid()) || live.mayHave(method)) {
           presentMethods.put(method.uuid(), methods.get(method.uuid()));
         }
@@ -128,8 +128,7 @@ public final class IdentityPlanner {
     return new ClusterState(
         methods,
         Map.of(
-            snapshot.home(engine.engine()).folder(),
-            new FullPath(engine.engine().namespacePrefix())),
+            older.home(engine.engine()).folder(), new FullPath(engine.engine().namespacePrefix())),
         Map.of(),
         Map.of(),
         Map.of(),
@@ -152,7 +151,7 @@ public final class IdentityPlanner {
     Outcome kept =
         request.overwrite() ? outcome : merge(outcome.merged().afterwards(), overwriting, refused);
 
-    RecordNames names = new RecordNames(snapshot.snapshot());
+    RecordNames names = new RecordNames(older.snapshot());
     IdentityRemarks remarks =
         new IdentityRemarks(
             statesWith(now, outcome.reach()),
@@ -168,7 +167,7 @@ public final class IdentityPlanner {
     // They name each other, so the first line stands for all records.
     IdentityRecords records =
         new IdentityRecords(
-            snapshot, fresh.get(), outcome.merged().merge().wanted(), request.api().namespace());
+            older, fresh.get(), outcome.merged().merge().wanted(), request.api().namespace());
     PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
     for (String path : shown.stream().filter(findings::writes).toList()) {
       findings.putInPause(path, content, true);

@@ -77,8 +77,7 @@ public enum ApiKind {
       throw new InvalidInputException("--to", "doesn't work for entities and groups");
     }
     for (Identity identity :
-        IdentityStore.read(source.snapshot.snapshot(), source.snapshot.folderOf(source.engine))
-            .all()) {
+        IdentityStore.read(source.older.snapshot(), source.older.folderOf(source.engine)).all()) {
       identity.itemPaths().forEach(source::wants);
     }
   }

@@ -45,7 +45,7 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
 public final class OnlinePlanner {
 
   private final RecoveryRequest request;
-  private final Engines snapshot;
+  private final Engines older;
   private final LiveEngines liveEngines;
   private final Findings findings;
 
@@ -59,9 +59,9 @@ public final class OnlinePlanner {
   private final Map<Engine, Set<String>> wantedIdentities = new LinkedHashMap<>();
 
   public OnlinePlanner(
-      RecoveryRequest request, Engines snapshot, LiveEngines liveEngines, Findings findings) {
+      RecoveryRequest request, Engines older, LiveEngines liveEngines, Findings findings) {
     this.request = request;
-    this.snapshot = snapshot;
+    this.older = older;
     this.liveEngines = liveEngines;
     this.findings = findings;
   }
@@ -219,7 +219,7 @@ public final class OnlinePlanner {
       this.live = live;
       this.kind = ApiKind.of(engine.mount()).orElseThrow();
       this.selection = request.selection().with(paths);
-      this.source = new OnlineEngine(request, snapshot, engine, live, selection, this::wants);
+      this.source = new OnlineEngine(request, older, engine, live, selection, this::wants);
       this.items = kind.itemsOf(source);
     }
 
@@ -372,7 +372,7 @@ public final class OnlinePlanner {
       if (kind != ApiKind.KV && selection.paths().stream().anyMatch(WantedPath::isFolder)) {
         Set<String> skipped =
             UncomparedItems.find(
-                snapshot,
+                older,
                 engine,
                 kind,
                 path -> findings.wants(selection, path) && !findings.isInPause(path));

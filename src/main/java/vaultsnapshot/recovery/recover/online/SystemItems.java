@@ -70,7 +70,7 @@ public final class SystemItems implements ApiItems {
     // Old settings can remove nodes from the cluster, so they never come back as a part of a
     // folder.
     if (source.isNamed(Autopilot.NAME) && source.engine.namespace().isEmpty()) {
-      JsonObject stored = source.snapshot.snapshot().json(Autopilot.RECORD).orElse(Json.of());
+      JsonObject stored = source.older.snapshot().json(Autopilot.RECORD).orElse(Json.of());
       JsonItem settings = new JsonItem(Autopilot.settings(stored), Fields.ofApi());
       ifWanted.accept(settings.asSettings(Autopilot.NAME, source.live));
     }
@@ -113,7 +113,7 @@ public final class SystemItems implements ApiItems {
   private Item needingItsEngine(Item quota, String path) {
     Optional<Engine> engine =
         source
-            .snapshot
+            .older
             .owning(path)
             .filter(each ->
                 source.request.selection().paths().stream()

@@ -22,14 +22,14 @@ final class UncomparedItems {
    *
    * @param isWanted gets the complete path of each item
    */
-  static Set<String> find(Engines snapshot, Engine engine, ApiKind kind, Predicate<String> isWanted)
+  static Set<String> find(Engines older, Engine engine, ApiKind kind, Predicate<String> isWanted)
       throws IOException {
-    RecordNames names = new RecordNames(snapshot.snapshot());
+    RecordNames names = new RecordNames(older.snapshot());
     Set<String> paths = new TreeSet<>();
-    snapshot
+    older
         .snapshot()
         .scan(
-            snapshot.storesOf(engine),
+            older.storesOf(engine),
             (key, _) -> {
               RecordName name = names.of(key);
               RecordType.Form form = name.type().form();

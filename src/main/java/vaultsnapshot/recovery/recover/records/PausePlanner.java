@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.write.references.IdIndexes;
  */
 public final class PausePlanner {
   final RecoveryRequest request;
-  final Engines snapshot;
+  final Engines older;
   final Findings findings;
   public final IdIndexes ids;
 
@@ -42,16 +42,16 @@ public final class PausePlanner {
 
   public PausePlanner(
       RecoveryRequest request,
-      Engines snapshot,
+      Engines older,
       Findings findings,
       BiPredicate<Engine, RecordName> isWritableByApi,
       Task<PresentCluster> clusterReader) {
     this.request = request;
-    this.snapshot = snapshot;
+    this.older = older;
     this.findings = findings;
     this.isWritableByApi = isWritableByApi;
     this.clusterReader = clusterReader;
-    this.ids = new IdIndexes(snapshot, this::presentEngines);
+    this.ids = new IdIndexes(older, this::presentEngines);
   }
 
   public boolean isWhole(Engine engine) {
@@ -76,7 +76,7 @@ public final class PausePlanner {
             List.of(),
             List.of()),
         hasApi);
-    if (!MountConflicts.hasNamespaceOf(engine, snapshot, presentEngines())) {
+    if (!MountConflicts.hasNamespaceOf(engine, older, presentEngines())) {
       findings.refuse(
           path,
           "Its namespace was deleted since the snapshot, so only 'restore' can bring it back.");
@@ -105,7 +105,7 @@ public final class PausePlanner {
       return List.of();
     }
     findings.markFound(selection, engine.fullPath());
-    return EngineItem.allOf(snapshot, engine).stream()
+    return EngineItem.allOf(older, engine).stream()
         .filter(each -> !findings.wants(selection, each.item().path().text()))
         .toList();
   }
@@ -115,9 +115,9 @@ public final class PausePlanner {
     Engines now = presentEngines();
     if (!isWhole(engine)
         && now.byUuid(engine.uuid()).isEmpty()
-        && MountConflicts.hasNamespaceOf(engine, snapshot, now)
+        && MountConflicts.hasNamespaceOf(engine, older, now)
         && MountConflicts.find(now, engine, Set.of()).obstacles().isEmpty()
-        && !snapshot.home(engine).isEmpty(engine.mount())) {
+        && !older.home(engine).isEmpty(engine.mount())) {
       planWhole(engine, true);
     }
   }

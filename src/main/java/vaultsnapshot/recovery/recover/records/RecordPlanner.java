@@ -71,12 +71,12 @@ final class RecordPlanner {
     this.findings = pause.findings;
     this.paths = paths;
     this.selection = request.selection().with(paths.keySet());
-    this.names = new RecordNames(pause.snapshot.snapshot());
+    this.names = new RecordNames(pause.older.snapshot());
     Set<String> folders = new HashSet<>();
-    paths.values().forEach(engine -> folders.addAll(pause.snapshot.storesOf(engine)));
-    for (Engine engine : pause.snapshot.all()) {
-      if (folders.contains(pause.snapshot.folderOf(engine))) {
-        engines.put(pause.snapshot.folderOf(engine), engine);
+    paths.values().forEach(engine -> folders.addAll(pause.older.storesOf(engine)));
+    for (Engine engine : pause.older.all()) {
+      if (folders.contains(pause.older.folderOf(engine))) {
+        engines.put(pause.older.folderOf(engine), engine);
       }
     }
   }
@@ -158,7 +158,7 @@ final class RecordPlanner {
   private List<StoredItem> readOld() throws IOException {
     old.putAll(
         StoredItem.find(
-            pause.snapshot.snapshot(),
+            pause.older.snapshot(),
             names,
             engines.keySet(),
             (path, name) -> isWanted(path, name) || CaRecords.isNeeded(name)));

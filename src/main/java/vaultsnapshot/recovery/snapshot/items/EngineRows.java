@@ -255,7 +255,7 @@ final class EngineRows {
             .rotates("last_vault_rotation password_last_set")
             .owns("creds/$1")
             .needsAnotherSystem(),
-        noise("creds/.+", "rotated passwords"),
+        RecordType.rotatedPassword("creds/.+"),
         json("library/.+", "$0"));
   }
 
@@ -268,6 +268,6 @@ final class EngineRows {
         settings("config/lease", "$0").showsDurations("Lease LeaseMax"),
         json("role/(.+)", "roles/$1").shows("credential_types policy_arns role_arns iam_groups"),
         json("static-roles/(.+)", "$0").owns("static-creds/$1"),
-        noise("static-creds/.+", "rotated passwords"));
+        RecordType.rotatedPassword("static-creds/.+"));
   }
 }

@@ -22,6 +22,7 @@ public final class RecordType {
   private Recreation recreation = Recreation.UNKNOWN;
   private Optional<String> owned = Optional.empty();
   private boolean holdsKey;
+  private boolean isRotatedPassword;
   private boolean onlyByName;
   private boolean needsAnotherSystem;
 
@@ -137,6 +138,13 @@ public final class RecordType {
 
   static RecordType noise(String names, String kind) {
     return row(Form.NOISE, names, kind);
+  }
+
+  /** Returns a row for a password that is stored beside its role, and that the server replaces. */
+  static RecordType rotatedPassword(String names) {
+    RecordType row = noise(names, "rotated passwords");
+    row.isRotatedPassword = true;
+    return row;
   }
 
   /** Returns a row for a user or role whose logins get tokens. */
@@ -255,6 +263,10 @@ public final class RecordType {
   /** Returns whether users give its items their names, as for roles. An engine has one config. */
   public boolean hasManyItems() {
     return names.pattern().contains(".+");
+  }
+
+  public boolean isRotatedPassword() {
+    return isRotatedPassword;
   }
 
   public boolean isOnlyByName() {

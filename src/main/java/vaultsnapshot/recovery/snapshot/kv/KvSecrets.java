@@ -118,7 +118,7 @@ public record KvSecrets(Namespace namespace) {
   }
 
   /** Chooses among the secrets of an engine. */
-  public interface Choice extends KvVersions.Choice {
+  public interface SecretFilter extends KvVersions.VersionFilter {
     /** Returns whether to read a secret of KV v1. */
     boolean wants(String name);
   }
@@ -126,11 +126,14 @@ public record KvSecrets(Namespace namespace) {
   /**
    * Reads the chosen secrets in one pass.
    *
-   * @param names the paths below the engine at which the choice wants any. An empty one, or one
+   * @param names the paths below the engine at which the filter wants any. An empty one, or one
    *     that ends with a slash, is a folder
    */
   public void read(
-      Mount engine, Collection<String> names, Choice choice, Content.Visitor<KvSecret> receiver)
+      Mount engine,
+      Collection<String> names,
+      SecretFilter filter,
+      Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = mountOf(engine.path());
     boolean hasFolder = names.stream().anyMatch(name -> name.isEmpty() || name.endsWith("/"));
@@ -138,22 +141,25 @@ public record KvSecrets(Namespace namespace) {
       requireComplete(mount);
     }
     if (!mount.versioned()) {
-      readUnversioned(mount, names, choice, receiver);
+      readUnversioned(mount, names, filter, receiver);
     } else if (hasFolder) {
-      new KvVersions(namespace, mount).read(choice, receiver);
+      new KvVersions(namespace, mount).read(filter, receiver);
     } else {
-      new KvVersions(namespace, mount).readSome(names, choice, receiver);
+      new KvVersions(namespace, mount).readSome(names, filter, receiver);
     }
   }
 
   private void readUnversioned(
-      KvMount mount, Collection<String> names, Choice choice, Content.Visitor<KvSecret> receiver)
+      KvMount mount,
+      Collection<String> names,
+      SecretFilter filter,
+      Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
       for (String prefix : EntryReader.inStoredOrder(names)) {
         while (reader.next(mount.storage() + prefix)) {
           String name = reader.key().substring(mount.storage().length());
-          if (choice.wants(name)) {
+          if (filter.wants(name)) {
             receiver.accept(mount.path() + name, unversioned(mount.path() + name, reader));
           }
         }

@@ -48,38 +48,41 @@ public final class KvVersions {
 
   /** Chooses which version of a secret to read, if any. */
   @FunctionalInterface
-  public interface Choice {
+  public interface VersionFilter {
     Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
   }
 
   /** Reads one version of each chosen secret. Also names those whose data is missing. */
-  void read(Choice choice, Content.Visitor<KvSecret> receiver)
+  void read(VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    read(List.of(mount.namePrefix()), choice, receiver);
+    read(List.of(mount.namePrefix()), filter, receiver);
   }
 
-  /** Like {@link #read(Choice, Content.Visitor)}, for a choice that wants only these secrets. */
-  void readSome(Collection<String> names, Choice choice, Content.Visitor<KvSecret> receiver)
+  /**
+   * Like {@link #read(VersionFilter, Content.Visitor)}, for a filter that wants only these secrets.
+   */
+  void readSome(Collection<String> names, VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();
     KvNames.of(namespace, mount)
         .ifPresent(known -> names.forEach(name -> keys.add(known.metadataKey(name))));
     // Otherwise all are searched, in case that a server encrypts names in another way.
     boolean hasAll = namespace.snapshot().getAll(keys).size() == names.size();
-    read(hasAll ? keys : List.of(mount.namePrefix()), choice, receiver);
+    read(hasAll ? keys : List.of(mount.namePrefix()), filter, receiver);
   }
 
   private KvMetadata metadata(EntryReader entry) throws IOException {
     return KvMetadata.read(entry.key(), namespace.decrypt(entry));
   }
 
-  private void read(Collection<String> prefixes, Choice choice, Content.Visitor<KvSecret> receiver)
+  private void read(
+      Collection<String> prefixes, VersionFilter filter, Content.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.open()) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
           KvMetadata secret = metadata(reader);
-          choice
+          filter
               .version(secret, reader.archive().time())
               .ifPresent(number -> unsalted.add(new Version(secret, number)));
         }

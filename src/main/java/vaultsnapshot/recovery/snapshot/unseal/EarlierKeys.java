@@ -27,16 +27,16 @@ public record EarlierKeys(SnapshotCatalog catalog) {
   private static final List<Duration> DISTANCES = List.of(Duration.ZERO, Duration.ofDays(1));
 
   /** What the comparison has found. */
-  public sealed interface Finding {}
+  public sealed interface KeyHistory {}
 
-  public record SameKey() implements Finding {}
+  public record SameKey() implements KeyHistory {}
 
-  public record NoEarlierSnapshot() implements Finding {}
+  public record NoEarlierSnapshot() implements KeyHistory {}
 
-  public record OtherKey(SnapshotName earlier, Seal seal) implements Finding {}
+  public record OtherKey(SnapshotName earlier, Seal seal) implements KeyHistory {}
 
   /** This counts as another key, because a forger can damage the earlier snapshot too. */
-  public record UnknownKey(SnapshotName earlier, String reason) implements Finding {}
+  public record UnknownKey(SnapshotName earlier, String reason) implements KeyHistory {}
 
   /** Returns whether a snapshot with this seal needs the comparison. */
   public static boolean matterFor(Seal seal) {
@@ -49,7 +49,7 @@ public record EarlierKeys(SnapshotCatalog catalog) {
    * @param seal the one that will decrypt it. A forged archive can show another one at its
    *     beginning
    */
-  public Finding compare(String location, Seal seal) throws IOException, InterruptedException {
+  public KeyHistory compare(String location, Seal seal) throws IOException, InterruptedException {
     List<ListedSnapshot> witnesses = witnesses(catalog.list(), location);
     if (witnesses.isEmpty()) {
       return new NoEarlierSnapshot();

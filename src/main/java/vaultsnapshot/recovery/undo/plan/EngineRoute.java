@@ -27,13 +27,13 @@ final class EngineRoute {
   private static final Set<String> MOVABLE =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
 
-  private final Engines first;
+  private final Engines older;
   private final Engines fresh;
   private final Choice choice;
   private final IdIndexes ids;
 
-  EngineRoute(Engines first, Engines fresh, Choice choice, IdIndexes ids) {
-    this.first = first;
+  EngineRoute(Engines older, Engines fresh, Choice choice, IdIndexes ids) {
+    this.older = older;
     this.fresh = fresh;
     this.choice = choice;
     this.ids = ids;
@@ -90,7 +90,7 @@ final class EngineRoute {
     if (wantsAll && !choice.excludesPartOf(path)) {
       return List.of();
     }
-    return EngineItem.allOf(first, wanted.original()).stream()
+    return EngineItem.allOf(older, wanted.original()).stream()
         .filter(each ->
             choice.excludes(each.item())
                 || !(wantsAll || each.isEnginesOwn() || choice.wants(each.item())))
@@ -107,7 +107,7 @@ final class EngineRoute {
   /** Returns a path in its namespace that neither the cluster nor the snapshot uses. */
   private String freePath(Engine engine) throws IOException {
     List<String> used = new ArrayList<>(fresh.snapshot().namespaces());
-    Stream.concat(fresh.all().stream(), first.all().stream())
+    Stream.concat(fresh.all().stream(), older.all().stream())
         .forEach(other -> used.add(other.fullPath()));
     String name = engine.mount().path().replaceFirst("/$", "");
     return ReplacedName.of(

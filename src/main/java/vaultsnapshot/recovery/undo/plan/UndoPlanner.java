@@ -39,7 +39,7 @@ import vaultsnapshot.recovery.write.references.ReferenceCheck;
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
 public final class UndoPlanner {
   private final Accident accident;
-  private final Engines first;
+  private final Engines older;
   private final PresentCluster cluster;
   private final ThreeStates states;
   private final Choice choice;
@@ -47,14 +47,14 @@ public final class UndoPlanner {
   public UndoPlanner(Accident accident, PresentCluster cluster, Choice choice)
       throws IOException, InterruptedException {
     this.accident = accident;
-    this.first = accident.first();
+    this.older = accident.older();
     this.cluster = cluster;
     this.states = accident.with(cluster);
     this.choice = choice;
   }
 
   public UndoPlan plan() throws IOException, InterruptedException {
-    return planWithout(List.of(), new IdIndexes(first, cluster::engines));
+    return planWithout(List.of(), new IdIndexes(older, cluster::engines));
   }
 
   /** Other writes can depend on a refused one, so each refusal starts a new merge. */
@@ -83,9 +83,9 @@ public final class UndoPlanner {
       throws IOException, InterruptedException {
     return AccessChanges.of(
         writes.stream().map(write -> write.path().text()).toList(),
-        List.of(first, cluster.engines()),
+        List.of(older, cluster.engines()),
         namespace -> PolicyHolders.in(cluster.engines(), namespace),
-        pause.secretIdsFrom(first),
+        pause.secretIdsFrom(older),
         path -> new FullPath(path).typedIn(choice.namespace()));
   }
 
@@ -110,13 +110,13 @@ public final class UndoPlanner {
 
   private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids)
       throws IOException, InterruptedException {
-    EngineRoute engines = new EngineRoute(first, cluster.engines(), choice, ids);
+    EngineRoute engines = new EngineRoute(older, cluster.engines(), choice, ids);
     ItemRoute items = new ItemRoute(cluster.engines(), states, choice.namespace());
     IdentityRecords records =
-        new IdentityRecords(first, cluster.engines(), wanted, choice.namespace());
+        new IdentityRecords(older, cluster.engines(), wanted, choice.namespace());
     IdentityRemarks remarks =
         new IdentityRemarks(
-            states, new RecordNames(first.snapshot()), new RecordNames(cluster.snapshot()));
+            states, new RecordNames(older.snapshot()), new RecordNames(cluster.snapshot()));
     ApiRoute api = new ApiRoute(cluster.engines(), wanted);
     List<PlannedWrite> writes = new ArrayList<>();
     for (Wanted write : wanted) {

@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.write.pause.RestoredMount;
 public final class ApiWrites {
   private final PresentCluster cluster;
   private final DataApi api;
-  private final Engines first;
+  private final Engines older;
   private final UndoPlan plan;
   private final WriteLog log;
 
@@ -48,14 +48,14 @@ public final class ApiWrites {
   /**
    * @param cluster as the plan saw it
    * @param api reaches the active node, because a standby of OpenBao can answer with old data
-   * @param first the snapshot before the accident
+   * @param older the snapshot before the accident
    * @param progress receives the number of writes so far
    */
   public ApiWrites(
-      PresentCluster cluster, DataApi api, Engines first, UndoPlan plan, IntConsumer progress) {
+      PresentCluster cluster, DataApi api, Engines older, UndoPlan plan, IntConsumer progress) {
     this.cluster = cluster;
     this.api = api;
-    this.first = first;
+    this.older = older;
     this.plan = plan;
     this.log = new WriteLog(api, progress);
   }
@@ -71,7 +71,7 @@ public final class ApiWrites {
             .collect(Collectors.groupingBy(secret -> secret.engine().uuid()));
     for (List<Wanted.KvSecret> inEngine : secrets.values()) {
       Engine engine = inEngine.getFirst().engine();
-      new SecretWrites(LiveEngine.of(api, engine), isUnchanged(engine), log).run(first, inEngine);
+      new SecretWrites(LiveEngine.of(api, engine), isUnchanged(engine), log).run(older, inEngine);
     }
     writeAll(item -> !item.engine().mount().isPermanent());
     for (Wanted.FollowUp followUp : wanted(Wanted.FollowUp.class)) {
@@ -105,7 +105,7 @@ public final class ApiWrites {
     // A merged item has the form of the present product, but a deleted one that of the snapshot.
     boolean isOpenBao = cluster.target().openBao();
     boolean fromOpenBao =
-        item.expected().isPresent() ? isOpenBao : first.namespace("").orElseThrow().isOfOpenBao();
+        item.expected().isPresent() ? isOpenBao : older.namespace("").orElseThrow().isOfOpenBao();
     ApiForms forms = new ApiForms(liveEngine(item.engine()), new Products(fromOpenBao, isOpenBao));
     LiveComparison wanted = forms.compare(record, item.wanted());
     boolean expectsNothing = item.expected().isEmpty() && !item.inEitherState().isSettings();
@@ -141,7 +141,7 @@ public final class ApiWrites {
 
   /** A quota's stored path can be outdated, so its engine or the server says what it limits. */
   private void write(Wanted.Quota quota) throws IOException, InterruptedException {
-    LiveEngine system = LiveEngine.of(api, first.system(""));
+    LiveEngine system = LiveEngine.of(api, older.system(""));
     String name = quota.wanted().source().itemName();
     JsonObject old = quota.wanted().fields();
     String livePath = system.read(name).flatMap(live -> Json.text(live, "path")).orElse("");

@@ -32,9 +32,9 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
   /** From so many secrets on, reading all names is faster than computing the keys of these. */
   private static final int MANY = 1_000;
 
-  void run(Engines first, List<Wanted.KvSecret> secrets) throws IOException, InterruptedException {
+  void run(Engines older, List<Wanted.KvSecret> secrets) throws IOException, InterruptedException {
     Map<String, Wanted.KvSecret> withValue = new HashMap<>();
-    Engine old = first.byUuid(live.uuid()).orElseThrow();
+    Engine old = older.byUuid(live.uuid()).orElseThrow();
     ParallelCalls.run(calls -> {
       for (Wanted.KvSecret secret : secrets) {
         if (secret.getsOldValue()) {
@@ -43,7 +43,7 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
           calls.add(() -> log.attempt(secret.item().path(), () -> write(secret, Optional.empty())));
         }
       }
-      new KvSecrets(first.home(old))
+      new KvSecrets(older.home(old))
           .read(
               old.mount(),
               withValue.size() < MANY ? withValue.keySet() : List.of(""),
@@ -102,7 +102,7 @@ record SecretWrites(LiveEngine live, boolean isEngineUnchanged, WriteLog log) {
   }
 
   /** Chooses the newest versions of some secrets. */
-  private record Newest(Set<String> names) implements KvSecrets.Choice {
+  private record Newest(Set<String> names) implements KvSecrets.SecretFilter {
     @Override
     public boolean wants(String name) {
       return names.contains(name);

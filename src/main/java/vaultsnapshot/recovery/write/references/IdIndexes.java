@@ -11,19 +11,19 @@ import vaultsnapshot.recovery.snapshot.Engines;
 
 /** The IDs in the old and in the fresh snapshot. Most plans need neither, so they are read late. */
 public final class IdIndexes {
-  private final Engines first;
+  private final Engines older;
   private final Task<Engines> fresh;
   private @Nullable ReferenceIndex old;
   private @Nullable ReferenceIndex present;
 
-  public IdIndexes(Engines first, Task<Engines> fresh) {
-    this.first = first;
+  public IdIndexes(Engines older, Task<Engines> fresh) {
+    this.older = older;
     this.fresh = fresh;
   }
 
   ReferenceIndex old() throws IOException {
     if (old == null) {
-      old = new ReferenceIndex(first);
+      old = new ReferenceIndex(older);
     }
     return old;
   }

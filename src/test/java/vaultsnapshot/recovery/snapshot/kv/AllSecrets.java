@@ -7,7 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.Content;
 
 /** Chooses the newest version of each secret that isn't deleted. */
-public final class AllSecrets implements KvSecrets.Choice {
+public final class AllSecrets implements KvSecrets.SecretFilter {
   private AllSecrets() {}
 
   /** Reads all secrets of an engine. */

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.write.api.Products;
  */
 public final class OnlineEngine {
   public final RecoveryRequest request;
-  public final Engines snapshot;
+  public final Engines older;
   public final Engine engine;
   public final LiveEngine live;
   private final Selection selection;
@@ -32,13 +32,13 @@ public final class OnlineEngine {
    */
   public OnlineEngine(
       RecoveryRequest request,
-      Engines snapshot,
+      Engines older,
       Engine engine,
       LiveEngine live,
       Selection selection,
       Predicate<String> search) {
     this.request = request;
-    this.snapshot = snapshot;
+    this.older = older;
     this.engine = engine;
     this.live = live;
     this.selection = selection;
@@ -47,7 +47,7 @@ public final class OnlineEngine {
   }
 
   public Namespace home() {
-    return snapshot.home(engine);
+    return older.home(engine);
   }
 
   public Products products() throws IOException, InterruptedException {

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 
 /** The secrets of a KV engine. */
-public final class KvItems implements ApiItems, KvSecrets.Choice {
+public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   private static final String SETTINGS = "config";
 
   private final OnlineEngine source;

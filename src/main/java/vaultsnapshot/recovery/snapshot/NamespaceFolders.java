@@ -1,0 +1,38 @@
+package vaultsnapshot.recovery.snapshot;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folders of a snapshot's namespaces. They are decrypted once, because each lookup needs all.
+ */
+public final class NamespaceFolders {
+  private @Nullable Map<String, String> byPath;
+
+  private record Stored(String uuid, String path) {}
+
+  /** Returns them by their paths, except those below a namespace with its own keys. */
+  synchronized Map<String, String> of(OpenSnapshot snapshot) throws IOException {
+    if (byPath == null) {
+      Map<String, String> folders = new TreeMap<>();
+      addChildren(snapshot, "", folders);
+      byPath = Collections.unmodifiableMap(folders);
+    }
+    return byPath;
+  }
+
+  private static void addChildren(OpenSnapshot snapshot, String parent, Map<String, String> folders)
+      throws IOException {
+    for (String key : snapshot.keys(parent + Namespace.LIST)) {
+      Stored child = snapshot.read(key, Stored.class).orElseThrow();
+      String folder = "namespaces/" + child.uuid() + "/";
+      folders.put(child.path(), folder);
+      if (!Namespace.hasOwnKeys(snapshot, folder)) {
+        addChildren(snapshot, folder, folders);
+      }
+    }
+  }
+}
