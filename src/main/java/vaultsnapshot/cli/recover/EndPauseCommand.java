@@ -32,7 +32,8 @@ public final class EndPauseCommand implements Callable<Integer> {
       A rate limit refuses this command too (429). Vault lets one request from each address pass. Use it to delete the limit:
         vault delete %s
       Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster had a global limit of its own, use that one's name. Then run 'vault-snapshot end-pause' again.\
-      """;
+      """
+          .formatted(ClientPause.ADDED_LIMIT);
 
   private static final String OLD_LIMITS =
       """
@@ -57,7 +58,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         if (!isLimited(vault)) {
           throw failure;
         }
-        context.fail(WAY_OUT.formatted(ClientPause.ADDED_LIMIT));
+        context.fail(WAY_OUT);
         return ExitCode.FAILED;
       }
     }

@@ -285,7 +285,7 @@ public record Judge(
       return hasLostAnEnd ? hasUnlinkedNamesake(old) : !isRepaired && !isSame(old, result);
     }
     if (damaged == null && result != null && now.containsKey(id) && old.kind() == Kind.SECRET) {
-// Settings that were written later, and that the secret didn't have, can stay.
+      // Settings that were written later, and that the secret didn't have, can stay.
       return !result.fields().entrySet().containsAll(old.fields().entrySet());
     }
     if (result == null || damaged == null) {

@@ -294,15 +294,21 @@ public final class OnlinePlanner {
      */
     private void readItems(Consumer<Item> first, Receiver<Item> then)
         throws IOException, InterruptedException {
+      List<Item> last = new ArrayList<>();
       ParallelCalls.run(calls ->
           items.read(item -> {
             first.accept(item);
             if (items.areOrdered()) {
               then.accept(item);
+            } else if (items.disturbsOthers(item)) {
+              last.add(item);
             } else {
               calls.add(() -> then.accept(item));
             }
           }));
+      for (Item item : last) {
+        then.accept(item);
+      }
     }
 
     /** An engine that is enabled again gets its settings, also if only one secret is wanted. */

@@ -109,6 +109,12 @@ public final class SystemItems implements ApiItems {
     }
   }
 
+  /** A request that meets a quota while it is replaced gets the error "store is stopped". */
+  @Override
+  public boolean disturbsOthers(Item item) {
+    return item.name().startsWith("quotas/");
+  }
+
   /** The server refuses a quota for a path without an engine. */
   private Item needingItsEngine(Item quota, String path) {
     Optional<Engine> engine =

@@ -18,6 +18,11 @@ public interface ApiItems {
     return false;
   }
 
+  /** Returns whether writing an item makes requests fail that run at the same time. */
+  default boolean disturbsOthers(Item item) {
+    return false;
+  }
+
   /** Returns the engine's own settings. They are written first, because they limit new items. */
   default List<Item> settings() throws IOException, InterruptedException {
     return List.of();
