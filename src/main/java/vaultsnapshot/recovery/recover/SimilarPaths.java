@@ -122,10 +122,13 @@ record SimilarPaths(Engines older, UnaryOperator<String> show) {
     explained.replaceAll((path, reason) ->
         explainAsPart(path.path(), items)
             .orElseGet(() -> {
-              NearestNames list = lists.get(path.path());
-              boolean hasList = list != null && !list.isEmpty() && !items.contains(path.path());
+              String names =
+                  Optional.ofNullable(lists.get(path.path()))
+                      .filter(list -> !list.isEmpty() && !items.contains(path.path()))
+                      .map(list -> " The snapshot has: " + list.text())
+                      .orElse("");
               return reason
-                  + (hasList ? " The snapshot has: " + list.text() : "")
+                  + names
                   + namesakes(path.path(), byName.getOrDefault(nameOf(path.path()), Set.of()));
             }));
     return explained;

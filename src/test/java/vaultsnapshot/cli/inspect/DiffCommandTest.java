@@ -61,7 +61,7 @@ final class DiffCommandTest {
         .contains(
             "+ plain/child/sys/namespaces/grandchild",
             "+ plain/child/grandchild/kv/ engine with 1 entry",
-            "~ own/ 24 records in a namespace with its own unseal keys");
+            "~ own/ 23 records in a namespace with its own unseal keys");
   }
 
   private void diff(List<String> keys, String from, String to) {

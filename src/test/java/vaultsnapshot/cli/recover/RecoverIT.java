@@ -546,10 +546,12 @@ final class RecoverIT {
     }
 
     @Test
-    void terminalShowsFoldersOfMissingSecretsAndEachReplacement() throws Exception {
+    void terminalShowsFoldersAndCountsLostValues() throws Exception {
       assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file))
           .contains(
-              "Missing in Vault: 25\r\n  many/gone/ (25 items)", "add --all", "many/changed/24")
+              "Missing in Vault: 25\r\n  many/gone/ (25 items)",
+              "add --all",
+              "For 25, the present value is lost")
           .doesNotContain("many/gone/24");
     }
 
@@ -563,7 +565,7 @@ final class RecoverIT {
     @Test
     void undoShowsFoldersToo() throws Exception {
       assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
-          .contains("Comes back\r\n  many/gone/ (25 items)", "many/changed/24");
+          .contains("Comes back\r\n  many/gone/ (25 items)", "For 25, the present value is lost");
     }
   }
 

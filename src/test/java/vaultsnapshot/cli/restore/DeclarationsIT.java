@@ -73,7 +73,7 @@ final class DeclarationsIT {
           .contains(
               "replaces: sys/audit/above/, sys/audit/changed/, sys/audit/moved/\n",
               "replaces: acme v1.0.0")
-          .doesNotContain("no node becomes active", "root tokens");
+          .doesNotContain("no node becomes active", "keeps its present seal", "own root tokens");
       restart(cluster);
       assertThat(new KvStore(admin, "app").read("db")).hasValue(OLD);
       assertThat(admin.get("sys/audit").data().keySet())

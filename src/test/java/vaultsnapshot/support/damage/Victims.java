@@ -176,7 +176,7 @@ final class Victims {
     changes(
         "pki/revoke",
         "{'serial_number':'" + serial + "'}",
-        "+ @pki/cert/" + serial.replace(':', '-'));
+        "+ @pki/cert/" + serial.replace(':', '-') + " revoked");
     deletes("pki/key/pending", "- @pki/key/pending");
     changes(
         "pki/config/urls",

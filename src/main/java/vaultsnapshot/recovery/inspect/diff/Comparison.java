@@ -86,11 +86,13 @@ final class Comparison {
       return;
     }
     KvMetadata secret = KvMetadata.read(name.key(), before.content());
-    boolean isDeleted = secret.isDeleted(after.takenAt);
+
     String path = name.enginePath() + secret.name();
-    if (isDeleted != secret.isDeleted(before.takenAt) && scope.contains(path)) {
-      Change.Kind kind = isDeleted ? Change.Kind.DELETED : Change.Kind.ADDED;
-      Change change = Change.of(kind, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
+    if (secret.isDeleted(after.takenAt)
+        && !secret.isDeleted(before.takenAt)
+        && scope.contains(path)) {
+      Change change =
+          Change.of(Change.Kind.DELETED, scope.shorten(path), Change.Subject.EXPIRED_SECRET);
       expired.add(
           new ChangedItem(change, name, Set.of(name.folder() + secret.name()), Set.of(path)));
     }
