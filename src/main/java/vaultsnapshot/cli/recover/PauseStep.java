@@ -130,6 +130,8 @@ final class PauseStep {
     } catch (IOException | InterruptedException | RuntimeException failure) {
       if (result.effect() != Effect.UNCHANGED) {
         PauseTexts.unfinished(plan).forEach(context::note);
+        context.note(
+            "The command hasn't finished. When the cluster answers, run it again: it does only what is still left.");
       }
       throw failure;
     }

@@ -329,15 +329,21 @@ record UndoTexts(
     return String.join(", ", counts);
   }
 
+  /** Repeats the notes that somebody could miss who reads only the last line. */
   private static String countKept(List<Leftover> all) {
     long kept =
         all.stream().filter(leftover -> leftover.reason() == Reason.KEPT_CREDENTIALS).count();
-    return kept == 0
-        ? ""
-        : " %s %s, although the accident has changed them."
+    long shortened =
+        all.stream().filter(leftover -> leftover.reason() == Reason.REMOVED_VERSIONS).count();
+    String credentials =
+        " %s %s, although the accident has changed them."
             .formatted(
                 Amounts.count(kept, "item"),
                 kept == 1 ? "keeps its credentials" : "keep their credentials");
+    String versions =
+        " Older versions of %s stay lost, and the plan says how to read them."
+            .formatted(Amounts.count(shortened, "secret"));
+    return (kept == 0 ? "" : credentials) + (shortened == 0 ? "" : versions);
   }
 
   private static Set<FullPath> pathsOf(List<Leftover> all, Reason.Kind kind) {

@@ -132,16 +132,25 @@ final class ItemMerge {
             .orElse(1L);
     boolean isWholeKeyWanted =
         choice.wantsOldCredentials(item) && !old.credentialsLostIn(to).isEmpty();
-    if (isWholeKeyWanted || !TransitVersions.hasLostAny(old, to, oldest)) {
+    if (isWholeKeyWanted) {
       return revertEdit(item, engine, old, to);
     }
-    Merge settings = revertEdit(item, engine, TransitVersions.usableFrom(oldest, old), to);
-    List<Leftover> others =
-        settings.leftovers().stream()
+    if (TransitVersions.hasLostAny(old, to, oldest)) {
+      return withoutKeptCredentials(
+              revertEdit(item, engine, TransitVersions.usableFrom(oldest, old), to))
+          .noting(item, Reason.TRIMMED, List.of(Long.toString(oldest)));
+    }
+    // Switching versions off also takes them out of the key's record, but they come back.
+    Merge merge = revertEdit(item, engine, old, to);
+    return TransitVersions.wasRotated(old, to) ? merge : withoutKeptCredentials(merge);
+  }
+
+  private static Merge withoutKeptCredentials(Merge merge) {
+    return new Merge(
+        merge.wanted(),
+        merge.leftovers().stream()
             .filter(each -> each.reason() != Reason.KEPT_CREDENTIALS)
-            .toList();
-    return new Merge(settings.wanted(), others)
-        .noting(item, Reason.TRIMMED, List.of(Long.toString(oldest)));
+            .toList());
   }
 
   /** Merges an item that the accident has edited. */

@@ -25,6 +25,10 @@ final class TransitVersions {
         || Math.min(number(to, OLDEST_USABLE), oldestNow) > number(from, OLDEST_USABLE);
   }
 
+  static boolean wasRotated(StoredItem from, StoredItem to) {
+    return number(from, "latest_version") != number(to, "latest_version");
+  }
+
   /** Returns a key whose settings name no version before this one. */
   static StoredItem usableFrom(long oldest, StoredItem key) {
     JsonObject fields = key.fields().deepCopy();

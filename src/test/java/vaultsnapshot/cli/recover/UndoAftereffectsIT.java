@@ -114,7 +114,7 @@ final class UndoAftereffectsIT {
         .forEach(name -> vault.write("brief/data/" + name, VALUE, "new"));
     vault.delete("brief/data/deleted");
 
-    assertThat(output(vault.undo(accident), 0)).contains("brief/later", "keep its versions 1");
+    assertThat(output(vault.undo(accident), 0)).contains("brief/later", "keep version 1");
 
     assertThat(List.of(endOf("brief", "during"), endOf("brief", "later"))).containsOnly("");
     assertThat(endOf("brief", "own")).isNotEmpty();
@@ -145,7 +145,8 @@ final class UndoAftereffectsIT {
 
     String output = output(vault.undo(accident), 0);
 
-    assertThat(output).contains("has removed its versions 1, 2");
+    assertThat(output)
+        .contains("has removed its versions 1, 2", "Older versions of 1 secret stay lost");
     assertThat(output(vault.follow(output), 0)).contains("second");
   }
 

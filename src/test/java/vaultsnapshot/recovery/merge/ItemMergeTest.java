@@ -92,6 +92,7 @@ final class ItemMergeTest {
       textBlock =
           """
           # from                           | to                               | now                                                       | options           | result
+          item T policy/k keys=a min_decryption_version=1 | item T policy/k keys=b min_decryption_version=2 | item T policy/k keys=c min_decryption_version=1 | '' | ''
           # Trimmed versions can't join the key again. The other settings go back.
           item T policy/k min_decryption_version=1 | item T policy/k min_decryption_version=3 min_available_version=2 | = | '' | write t/keys/k min_available_version=2 min_decryption_version=2 min_encryption_version=2; TRIMMED t/keys/k (2)
           item T policy/k min_decryption_version=1 | item T policy/k min_decryption_version=2 | item T policy/k min_decryption_version=2 min_encryption_version=2 min_available_version=2 | '' | TRIMMED t/keys/k (2)

@@ -101,7 +101,7 @@ final class ApiRoute {
           case Wanted.RevocationList _ -> "build its revocation list, which is missing";
           case Wanted.NewPassword _ -> "rotate its password, which is still that of the snapshot";
           case Wanted.KeptVersions kept ->
-              "keep its versions %s, which the accident's delete_version_after deletes"
+              "keep version %s, which the accident's delete_version_after would delete or has deleted"
                   .formatted(
                       kept.ends().keySet().stream()
                           .map(String::valueOf)
