@@ -30,7 +30,6 @@ import vaultsnapshot.recovery.undo.ChoiceCheck;
 import vaultsnapshot.recovery.undo.LostOriginal;
 import vaultsnapshot.recovery.undo.Verdict;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
-import vaultsnapshot.recovery.undo.plan.UndoPlanner;
 import vaultsnapshot.recovery.undo.write.ApiWrites;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
@@ -69,7 +68,7 @@ record UndoDialog(
       // Colleagues went on working while the keys were entered.
       reader.forgetIfOutdated();
       PresentCluster cluster = reader.readWithAnyToken();
-      UndoPlan plan = new UndoPlanner(accident, cluster, choice).plan();
+      UndoPlan plan = accident.plan(cluster, choice);
       Optional<PausePlan> paused =
           plan.pause().isEmpty() || !plan.obstacles().isEmpty()
               ? Optional.empty()

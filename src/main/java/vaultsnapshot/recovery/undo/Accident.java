@@ -37,6 +37,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.undo.plan.UndoPlan;
+import vaultsnapshot.recovery.undo.plan.UndoPlanner;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /**
@@ -182,6 +184,14 @@ public final class Accident {
       }
     }
     return hasAny;
+  }
+
+  /** Plans the undo for a fresh snapshot of the cluster. */
+  public UndoPlan plan(PresentCluster cluster, Choice choice)
+      throws IOException, InterruptedException {
+    ThreeStates states = with(cluster);
+    return new UndoPlanner(older, cluster, states, choice, rest -> merge(states, cluster, rest))
+        .plan();
   }
 
   /**

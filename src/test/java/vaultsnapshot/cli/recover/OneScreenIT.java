@@ -91,7 +91,8 @@ final class OneScreenIT {
 
   private static void assertPlanAndResultFit(String screen, String firstLine) {
     assertThat(screen).contains(firstLine, QUESTION);
-    for (String part : screen.substring(screen.indexOf(firstLine)).split(Pattern.quote(QUESTION))) {
+    for (String part :
+        screen.substring(screen.indexOf(firstLine)).split(Pattern.quote(QUESTION), -1)) {
       assertThat(part.lines().mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), 80))).sum())
           .as(part)
           .isLessThanOrEqualTo(40);

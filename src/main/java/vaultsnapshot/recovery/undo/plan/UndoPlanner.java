@@ -25,7 +25,6 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
-import vaultsnapshot.recovery.undo.Accident;
 import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 import vaultsnapshot.recovery.write.Obstacles;
@@ -38,19 +37,29 @@ import vaultsnapshot.recovery.write.references.ReferenceCheck;
 
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
 public final class UndoPlanner {
-  private final Accident accident;
+  private final Merger merger;
   private final Engines older;
   private final PresentCluster cluster;
   private final ThreeStates states;
   private final Choice choice;
 
-  public UndoPlanner(Accident accident, PresentCluster cluster, Choice choice)
-      throws IOException, InterruptedException {
-    this.accident = accident;
-    this.older = accident.older();
+  /** Returns what is left to do with a choice. */
+  @FunctionalInterface
+  public interface Merger {
+    Merge merge(Choice choice) throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param older the snapshot before the accident
+   * @param cluster with the snapshot that is "now" in the three states
+   */
+  public UndoPlanner(
+      Engines older, PresentCluster cluster, ThreeStates states, Choice choice, Merger merger) {
+    this.older = older;
     this.cluster = cluster;
-    this.states = accident.with(cluster);
+    this.states = states;
     this.choice = choice;
+    this.merger = merger;
   }
 
   public UndoPlan plan() throws IOException, InterruptedException {
@@ -62,7 +71,7 @@ public final class UndoPlanner {
       throws IOException, InterruptedException {
     Set<String> refusedIds =
         refused.stream().map(each -> each.item().id()).collect(Collectors.toSet());
-    Merge merge = accident.merge(states, cluster, choice.refusing(refusedIds));
+    Merge merge = merger.merge(choice.refusing(refusedIds));
     List<PlannedWrite> writes = route(merge.wanted(), ids);
     ReferenceCheck.Result references = checkReferences(writes, ids);
     List<Leftover> refusals = findRefusals(writes, references);
