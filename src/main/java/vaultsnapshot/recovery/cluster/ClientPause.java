@@ -258,10 +258,27 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
   /** Returns the writes that would end the pause now. */
   public PauseEnd planEnd(DataApi api) throws VaultException, InterruptedException {
     JsonObject config = readConfig(api);
+    Map<String, JsonObject> limits = readLimits(api, config);
+    boolean isRestored = limits.values().stream().noneMatch(PauseLimits::isLowered);
     return PauseEnd.of(
         own,
-        readLimits(api, config),
+        isRestored ? withOwnPaths(limits) : limits,
         Optional.of(config).filter(ClientPause::isIn).map(this::withoutPause));
+  }
+
+  /**
+   * Corrects the limits that a restore has brought back. When a server moves an engine, it changes
+   * the path of its limit only in memory. So the restore brings back the path from before the move.
+   */
+  private Map<String, JsonObject> withOwnPaths(Map<String, JsonObject> limits) {
+    Map<String, JsonObject> corrected = new TreeMap<>(limits);
+    own.ifPresent(before ->
+        before
+            .limits()
+            .forEach((name, old) ->
+                corrected.computeIfPresent(
+                    name, (_, now) -> PauseLimits.allowsTheSame(old, now) ? old : now)));
+    return corrected;
   }
 
   /** Keeps the settings and the exempt paths that others have added during the pause. */

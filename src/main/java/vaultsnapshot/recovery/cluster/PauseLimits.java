@@ -3,8 +3,10 @@ package vaultsnapshot.recovery.cluster;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
@@ -108,6 +110,11 @@ final class PauseLimits {
 
   static boolean isRaised(JsonObject limit) {
     return hasRate(limit, HIGHEST_RATE);
+  }
+
+  static boolean allowsTheSame(JsonObject one, JsonObject other) {
+    return Stream.of("rate", "interval", "block_interval")
+        .allMatch(field -> Objects.equals(one.get(field), other.get(field)));
   }
 
   private static boolean hasRate(JsonObject limit, double rate) {

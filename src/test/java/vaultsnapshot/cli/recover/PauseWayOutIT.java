@@ -186,4 +186,15 @@ final class PauseWayOutIT {
     output(endPause(), 0);
     assertThat(vault.read(LIMITS + "/all", "inheritable")).isEqualTo("false");
   }
+
+  @Test
+  void limitOfAMovedEngineKeepsItsNewPath() {
+    vault.enable("before", "kv");
+    vault.write(LIMITS + "/moved", "{'rate':500,'path':'before/'}");
+    vault.move("before/", "after/");
+
+    assertThat(output(vault.recover(snapshot, USER), 0)).contains("The pause has ended.");
+
+    assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("after/");
+  }
 }
