@@ -173,9 +173,16 @@ final class OperatedCluster implements AutoCloseable {
     return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
   }
 
-  /** Returns the lines of {@code diff} against the running cluster, with single blanks. */
-  List<String> diff(String snapshot) {
-    Result result = run(new TestCommandLine(variables), List.of(), "diff", snapshot);
+  /**
+   * Returns the lines of {@code diff}, with single blanks. One snapshot is compared with the
+   * cluster.
+   */
+  List<String> diff(String... snapshots) {
+    Result result =
+        run(
+            new TestCommandLine(variables),
+            List.of(),
+            Stream.concat(Stream.of("diff"), Stream.of(snapshots)).toArray(String[]::new));
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result
         .out()

@@ -177,10 +177,13 @@ final class UndoSimulationIT {
     faults.addAll(gains.findFaults(earlierPlan + first.out(), List.of(from, to, now), after));
     faults.addAll(clients.findFaults(after));
     faults.addAll(option.equals("--exclude") ? List.of() : clients.findDoomedVersions(after));
-    assertThat(faults).as(story(first)).isEmpty();
+    String firstStory = story(first);
+    assertThat(faults)
+        .as(() -> firstStory + "\n# diff\n" + vault.diff(arguments[0], arguments[1]))
+        .isEmpty();
 
     Result second = vault.undo(arguments);
-    String story = story(first) + "\n# the second run\n" + second.out() + second.err();
+    String story = firstStory + "\n# the second run\n" + second.out() + second.err();
     assertThat(second.exitCode()).as(story).isEqualTo(first.exitCode());
     assertThat(second.out().contains("Pausing") || !ClusterView.read(vault.admin()).equals(after))
         .as(story + "changes something")

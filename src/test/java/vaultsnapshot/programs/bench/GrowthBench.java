@@ -21,6 +21,10 @@ import vaultsnapshot.support.servers.WorkFolder;
  */
 public final class GrowthBench {
   private static final double MAX_FACTOR = 12;
+
+  /** The start varies by this much, so a shorter time can't be told from it. */
+  private static final double NOISE_SECONDS = 0.2;
+
   private static final String USER = "auth/userpass/users/ann";
   private static final String ROLE = "auth/approle/role/web";
   private static final String GROUP = "identity/group/name/all";
@@ -102,7 +106,7 @@ public final class GrowthBench {
       StringBuilder row =
           new StringBuilder(String.format(Locale.ROOT, "| %,d %s |", kind.size(), kind.name()));
       for (int i = 0; i < COMMANDS.size(); i++) {
-        double factor = (many.get(i) - start) / (few.get(i) - start);
+        double factor = (many.get(i) - start) / Math.max(few.get(i) - start, NOISE_SECONDS);
         isGood &= factor <= MAX_FACTOR;
         row.append(
             String.format(Locale.ROOT, " %.1f s, %.1f times |", many.get(i) - start, factor));

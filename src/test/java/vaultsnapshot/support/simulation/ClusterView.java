@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
@@ -137,17 +138,13 @@ public final class ClusterView {
         engine);
   }
 
+  /** The settings are merged as one. Each is there alone too, because later work can repair one. */
   private static Map<String, String> loginFields(JsonObject role) {
     Map<String, String> fields = policies(role, "token_policies");
     fields.put("ttl", text(role, "token_ttl"));
-    fields.put(
-        "rest",
-        (text(role, "token_num_uses")
-                + " "
-                + text(role, "token_bound_cidrs")
-                + " "
-                + text(role, "bind_secret_id"))
-            .strip());
+    List<String> settings = List.of("token_num_uses", "token_bound_cidrs", "bind_secret_id");
+    settings.forEach(name -> fields.put(name, text(role, name)));
+    fields.put("rest", settings.stream().map(fields::get).collect(Collectors.joining(" ")).strip());
     return fields;
   }
 
@@ -184,8 +181,14 @@ public final class ClusterView {
           engine);
     }
     for (String id : api.list(path + "issuers")) {
-      String name = text(read(path + "issuer/" + id), "issuer_name");
-      add(Kind.WITH_ID, id, path + "issuer/" + name, Map.of("name", name), engine);
+      JsonObject issuer = read(path + "issuer/" + id);
+      String name = text(issuer, "issuer_name");
+      add(
+          Kind.WITH_ID,
+          id,
+          path + "issuer/" + name,
+          Map.of("name", name, "algorithm", text(issuer, "revocation_signature_algorithm")),
+          engine);
     }
   }
 

@@ -295,6 +295,7 @@ public record Judge(
               && !isSameSettings(old, result));
     }
     return fieldsOf(old, damaged)
+        .filter(field -> !(isLogin(id) && field.equals("rest")))
         .anyMatch(field ->
             !field.equals(Thing.VERSIONS)
                 && !Objects.equals(valueOf(old, field), valueOf(damaged, field))
