@@ -112,7 +112,7 @@ final class PauseStep {
       Files.delete(backup);
     } else {
       context.print(
-          "To go back, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
+          "If this was a mistake, you can return to the start of the pause. To do so, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
               .formatted(
                   Printable.shellWord(plan.target().addressForCommands().toString()),
                   Printable.shellWord(backup.toString())));

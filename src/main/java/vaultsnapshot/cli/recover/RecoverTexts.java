@@ -77,7 +77,7 @@ final class RecoverTexts {
         .append(replacing.text(folding))
         .append(unchanged(plan, plan.items(Action.EXPIRES), folding))
         .append(lost(plan.lostFields(), folding))
-        .append("The same: ")
+        .append("Already as in the snapshot: ")
         .append(plan.same());
     if (!plan.writesAnything()) {
       text.append("\nNothing was changed.");
@@ -262,7 +262,7 @@ final class RecoverTexts {
       RecoveryPlan plan, Map<String, Difference> expiring, Folding folding) {
     return list("Different, and kept unless you add --overwrite", plan.items(Action.KEEP))
             .text(folding)
-        + list("The same, but Vault will delete them", expiring).text(folding);
+        + list("As in the snapshot, but Vault will delete them", expiring).text(folding);
   }
 
   private static String lost(Map<String, List<String>> fields, Folding folding) {

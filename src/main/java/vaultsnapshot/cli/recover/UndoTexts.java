@@ -77,7 +77,7 @@ record UndoTexts(
     Section conflicts = new Section(CONFLICTS);
     Section impossible = new Section(IMPOSSIBLE);
     Section kept = new Section("Doesn't get its old password or keys back");
-    Section leftOut = new Section("Left out");
+    Section leftOut = new Section("Doesn't come back");
     Section stays = new Section("Added, and stays");
 
     Map<FullPath, Section> homes = new HashMap<>();

@@ -73,7 +73,7 @@ public record AccessChanges(
             byNamespace.put(namespace, known);
             people.add(
                 known.describe(name.substring(PolicyHolders.FOLDER.length()))
-                    + (changesHolders ? "; other lines here can add holders" : ""));
+                    + (changesHolders ? "; this plan can give it to more" : ""));
           }
           remarks.put(show.apply(path), people);
           break;

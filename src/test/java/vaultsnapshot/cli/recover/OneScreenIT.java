@@ -129,7 +129,9 @@ final class OneScreenIT {
   void scriptIsNotOfferedASearch() {
     vault.write(POLICY, "{'policy':'# wrong'}");
 
-    assertThat(output(run("recover", POLICY), 0)).contains("The same: 1").doesNotContain("Search");
+    assertThat(output(run("recover", POLICY), 0))
+        .contains("Already as in the snapshot: 1")
+        .doesNotContain("Search");
   }
 
   @Test

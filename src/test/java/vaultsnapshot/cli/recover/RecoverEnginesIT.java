@@ -75,7 +75,7 @@ final class RecoverEnginesIT {
     assertThat(decrypt("transit", "payments", first)).isEqualTo("first");
     assertThat(decrypt("transit", "payments", second)).isEqualTo("second");
     assertThat(recover("transit/", file, "")).isZero();
-    assertThat(cli.out()).contains("The same: 2");
+    assertThat(cli.out()).contains("Already as in the snapshot: 2");
   }
 
   @Test
@@ -549,7 +549,7 @@ final class RecoverEnginesIT {
       assertThat(after.get(name)).isEqualTo(before.get(name));
     }
     recover("pki/", file);
-    assertThat(cli.out()).doesNotContain("Missing").contains("The same: 7");
+    assertThat(cli.out()).doesNotContain("Missing").contains("Already as in the snapshot: 7");
   }
 
   @Test
@@ -807,7 +807,7 @@ final class RecoverEnginesIT {
   void ownEngineAsTheTargetMeansTheSamePath() {
     recover("own/app", snapshotWithASecret("own", "app"), "yes", "--to", "own");
 
-    assertThat(cli.out()).contains("The same: 1");
+    assertThat(cli.out()).contains("Already as in the snapshot: 1");
   }
 
   @Test

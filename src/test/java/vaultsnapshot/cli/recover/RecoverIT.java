@@ -235,7 +235,7 @@ final class RecoverIT {
       assertThat(api.get("live/data/app/destroyed").data().getAsJsonObject("data"))
           .hasToString("{\"password\":\"old\"}");
       assertThat(cli.answer(answers("yes"), "recover", "live/app/destroyed").out())
-          .contains("The same: 1", "Nothing was changed.");
+          .contains("Already as in the snapshot: 1", "Nothing was changed.");
     }
   }
 
@@ -395,7 +395,7 @@ final class RecoverIT {
     cli.run(answers("yes"), "recover", path, "--snapshot", file);
     assertThat(cli.out())
         .as(cli.err())
-        .contains("Missing in Vault: 2", "add --overwrite: 1\n", "The same: 1")
+        .contains("Missing in Vault: 2", "add --overwrite: 1\n", "Already as in the snapshot: 1")
         .contains("Write 2 entries", "Recovered 2 entries.");
     assertThat(LOST).map(name -> password(api, secrets + name)).containsOnly("old");
     assertThat(password(api, secrets + "a/changed")).isEqualTo("new");
@@ -421,7 +421,8 @@ final class RecoverIT {
 
     cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file);
 
-    assertThat(cli.out()).containsAnyOf("Recovered " + engine + "/other.", "The same: 0");
+    assertThat(cli.out())
+        .containsAnyOf("Recovered " + engine + "/other.", "Already as in the snapshot: 0");
   }
 
   @ParameterizedTest
@@ -474,7 +475,9 @@ final class RecoverIT {
     void pathIsReadAsVaultDoes(String path) {
       cli.run(answers("no"), "recover", path, "--snapshot", file);
 
-      assertThat(cli.out()).as(cli.err()).contains("The same: 1\nNothing was changed.");
+      assertThat(cli.out())
+          .as(cli.err())
+          .contains("Already as in the snapshot: 1\nNothing was changed.");
     }
 
     @ParameterizedTest

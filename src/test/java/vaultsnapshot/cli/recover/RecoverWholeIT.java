@@ -503,7 +503,7 @@ final class RecoverWholeIT {
     }
     assertThat(annCanLogIn()).isTrue();
     assertThat(recover()).as(cli::err).isZero();
-    assertThat(cli.out()).contains("The same: 3", "Nothing was changed.");
+    assertThat(cli.out()).contains("Already as in the snapshot: 3", "Nothing was changed.");
   }
 
   @Test

@@ -80,7 +80,7 @@ final class TypedPathsIT {
 
   @Test
   void nothingOfADisabledEngineIsTheSame() {
-    assertThat(plan(0, "secret/")).contains("The same: 0");
+    assertThat(plan(0, "secret/")).contains("Already as in the snapshot: 0");
   }
 
   @Test
