@@ -81,7 +81,7 @@ final class PauseStep {
   }
 
   /**
-   * Does what the plan says. Returns whether everything works afterwards.
+   * Pauses the clients, and writes the plan's records. Returns whether everything works afterwards.
    *
    * @param show returns a complete path as the user types it
    * @param broken the paths of which the plan already knows that they won't work

@@ -111,7 +111,7 @@ public record RestorePlan(
     return replacement() instanceof RewrittenRestore;
   }
 
-  /** Does what the plan says. After a failure, {@code restore} has the effect so far. */
+  /** Replaces the cluster's data. After a failure, {@code restore} has the effect so far. */
   public RestoreResult run(Restore restore) throws IOException, InterruptedException {
     replacement().run(restore);
     boolean sealed = restore.sealedItself() && restore.effect() != Effect.APPLIED;

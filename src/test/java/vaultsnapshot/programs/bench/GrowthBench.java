@@ -22,7 +22,7 @@ import vaultsnapshot.support.servers.WorkFolder;
 public final class GrowthBench {
   private static final double MAX_FACTOR = 12;
 
-  /** The start varies by this much, so a shorter time can't be told from it. */
+  /** The start varies by this much, so a shorter time counts as this. */
   private static final double NOISE_SECONDS = 0.2;
 
   private static final String USER = "auth/userpass/users/ann";
@@ -106,10 +106,10 @@ public final class GrowthBench {
       StringBuilder row =
           new StringBuilder(String.format(Locale.ROOT, "| %,d %s |", kind.size(), kind.name()));
       for (int i = 0; i < COMMANDS.size(); i++) {
-        double factor = (many.get(i) - start) / Math.max(few.get(i) - start, NOISE_SECONDS);
+        double seconds = Math.max(many.get(i) - start, NOISE_SECONDS);
+        double factor = seconds / Math.max(few.get(i) - start, NOISE_SECONDS);
         isGood &= factor <= MAX_FACTOR;
-        row.append(
-            String.format(Locale.ROOT, " %.1f s, %.1f times |", many.get(i) - start, factor));
+        row.append(String.format(Locale.ROOT, " %.1f s, %.1f times |", seconds, factor));
       }
       rows.add(row.toString());
       System.out.println(row);

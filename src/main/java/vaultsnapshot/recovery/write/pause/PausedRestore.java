@@ -91,7 +91,10 @@ public final class PausedRestore {
     this.time = time;
   }
 
-  /** Does what the plan says. The pause ends in each case in which a node can be reached. */
+  /**
+   * Pauses the clients, and restores the merged snapshot. The pause ends in each case in which a
+   * node can be reached.
+   */
   public PauseResult run(Options options) {
     Polling serverTime;
     String tokenName;
