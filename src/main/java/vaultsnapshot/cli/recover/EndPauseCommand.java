@@ -37,8 +37,9 @@ public final class EndPauseCommand implements Callable<Integer> {
 
   private static final String OLD_LIMITS =
       """
-      The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. If the pause has written its backup, a file *-before-restore.snap in the folder in which that command ran, this brings back all old quotas:
-        vault-snapshot recover sys/quotas/ --overwrite --snapshot FILE\
+      The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. A snapshot from before the pause has them, and all old rates. This brings them back, and replaces later changes of the quotas' settings:
+        vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
+      Choose one of your backups, or the file *-before-restore.snap of the killed command, if that has finished it. Don't choose a later one.\
       """;
 
   private final CommandContext context;
@@ -73,7 +74,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       return ExitCode.SUCCESS;
     }
     context.print(
-        "A 'recover' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
+        "A 'recover' or 'undo' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
             .formatted(pause.get().by(), pause.get().since(), api.node()));
     pause.get().planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changes)
@@ -91,7 +92,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       context.print(OLD_LIMITS);
     }
     context.print(
-        "To see whether the data is back, run that 'recover' again."
+        "To see whether the data is back, run that command again with --dry-run."
             + (openBao ? " If it is, restart and unseal each standby, or they may lack it." : ""));
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED

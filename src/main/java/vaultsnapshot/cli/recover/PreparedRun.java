@@ -37,9 +37,12 @@ record PreparedRun(
       OpenSnapshot snapshot,
       PresentClusterReader cluster)
       throws IOException, InterruptedException {
-    RecoveryPlan plan =
-        RecoveryPlan.of(request, snapshot, cluster, file.count("Comparing", Optional.empty()));
-    file.endCount();
+    RecoveryPlan plan;
+    try {
+      plan = RecoveryPlan.of(request, snapshot, cluster, file.count("Comparing", Optional.empty()));
+    } finally {
+      file.endCount();
+    }
     boolean pauses = plan.needsPause() && plan.obstacles().isEmpty();
     return new PreparedRun(
         access,

@@ -84,7 +84,7 @@ final class RecoverTexts {
       if (plan.decisions().values().stream()
           .allMatch(decision -> decision.action() == Action.EXPIRES)) {
         text.append(
-            " If something is missing or wrong, it was already so in this snapshot. Choose an earlier snapshot with --snapshot. 'vault-snapshot diff --since 7d' shows when it was lost.");
+            " If something is missing or wrong, it was already so in this snapshot. Choose an earlier snapshot with --snapshot. With a bucket, 'vault-snapshot diff --since 7d' shows when it was lost.");
       }
     }
     return text.toString();
@@ -127,7 +127,7 @@ final class RecoverTexts {
                   path,
                   engine.mount().type(),
                   remarks.isEmpty() ? "" : ": " + String.join(", ", remarks));
-      engines.add(Printable.line(line));
+      engines.add(Printable.line(folding.cut(line)));
     }
     folding.first(engines).forEach(line -> text.append("  ").append(line).append('\n'));
     text.append(wholeEngineWarnings(plan.pause().engines()));

@@ -166,7 +166,7 @@ public final class RestoreTexts {
     }
     String all =
         comparison.target().contents().isEmpty()
-            ? "No data, because this cluster is new."
+            ? "Nothing, because this cluster is new."
             : "All data of this cluster.";
     return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
         + "\n"

@@ -145,6 +145,7 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    progress.clear();
     file.close();
   }
 }

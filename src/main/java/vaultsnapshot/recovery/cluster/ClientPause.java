@@ -131,7 +131,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          "A 'recover' that %s began at %s hasn't ended its pause. Nothing was changed. If that command no longer runs, run: vault-snapshot end-pause"
+          "A 'recover' or 'undo' that %s began at %s hasn't ended its pause. Nothing was changed. If that command no longer runs, run: vault-snapshot end-pause"
               .formatted(pause.get().by(), pause.get().since()));
     }
   }

@@ -197,4 +197,23 @@ final class PauseWayOutIT {
 
     assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("after/");
   }
+
+  @Test
+  void limitOfAMovedEngineGetsItsOldRateAtItsNewPath() {
+    vault.enable("first", "kv");
+    vault.write(LIMITS + "/moved", "{'rate':500,'path':'first/'}");
+    vault.write(LIMITS + "/tokens", "{'rate':600,'path':'auth/token/'}");
+    vault.move("first/", "second/");
+    String before = vault.snapshot();
+    vault.delete(LIMITS + "/moved", LIMITS + "/tokens");
+
+    Result refused = vault.recover(before, "sys/quotas/", "--overwrite");
+    assertThat(refused.err()).contains("Its engine had been moved from first/");
+    assertThat(vault.admin().list(LIMITS)).containsExactly("tokens");
+
+    vault.write(LIMITS + "/moved", "{'rate':999,'path':'second/'}");
+    output(vault.recover(before, "sys/quotas/", "--overwrite"), 0);
+    assertThat(vault.read(LIMITS + "/moved", "rate")).isEqualTo("500");
+    assertThat(vault.read(LIMITS + "/moved", "path")).isEqualTo("second/");
+  }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.cli.CommandLineProcess.Result;
 
 /** People type the paths that the API accepts, and not always those that {@code diff} prints. */
 @Tag("both-products")
@@ -88,10 +89,11 @@ final class TypedPathsIT {
     assertThat(plan(2, "auth/userpass/", "--whole", "--exclude", "auth/userpass/users/nobody"))
         .contains("--exclude");
 
-    output(
+    Result result =
         vault.recover(
-            snapshot, "auth/userpass/", "--whole", "--exclude", "auth/userpass/users/Departed"),
-        0);
+            snapshot, "auth/userpass/", "--whole", "--exclude", "auth/userpass/users/Departed");
+
+    assertThat(output(result, 0)).contains("without auth/userpass/users/departed");
 
     assertThat(vault.admin().list("auth/userpass/users")).containsExactly("amiller");
     vault.logIn("auth/userpass/login/AMiller", "{'password':'secret'}");

@@ -99,6 +99,9 @@ public final class SystemItems implements ApiItems {
             Difference.because(
                 "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
         receiver.accept(new Item(name, _ -> LiveComparison.of(refusal)));
+      } else if (Quotas.limitsEngine(record.getValue())
+          && source.older.owning(Quotas.enginePathOf(record.getValue())).isEmpty()) {
+        receiver.accept(new Item(name, target -> compareMovedQuota(target, record.getValue())));
       } else {
         Item item = item(name, record.getValue());
         receiver.accept(
@@ -113,6 +116,21 @@ public final class SystemItems implements ApiItems {
   @Override
   public boolean disturbsOthers(Item item) {
     return item.name().startsWith("quotas/");
+  }
+
+  /**
+   * When a server moves an engine, it stores its quota with the path from before the move. Only the
+   * running server knows the new one.
+   */
+  private LiveComparison compareMovedQuota(String name, JsonObject stored)
+      throws IOException, InterruptedException {
+    Optional<String> path = source.live.read(name).flatMap(live -> Json.text(live, "path"));
+    return path.isPresent()
+        ? SystemForms.compareQuota(source.live, name, stored, path.get())
+        : LiveComparison.of(
+            Difference.because(
+                "Its engine had been moved from %s, and the snapshot doesn't say where to. Create the quota with that engine's path and any rate. Then run this again with --overwrite."
+                    .formatted(Quotas.enginePathOf(stored))));
   }
 
   /** The server refuses a quota for a path without an engine. */

@@ -87,7 +87,11 @@ public final class PausePlanner {
             ? Difference.MISSING
             : Difference.of(
                 State.MISSING,
-                List.of("without the items that you have excluded (%d)".formatted(leftOut.size())));
+                List.of(
+                    leftOut.stream()
+                        .map(each -> request.show(each.item().path().text()))
+                        .sorted()
+                        .collect(Collectors.joining(" ", "without ", ""))));
     List<Engine> replaced = MountConflicts.find(presentEngines(), engine, Set.of()).remains();
     for (Engine empty : replaced) {
       String remark =

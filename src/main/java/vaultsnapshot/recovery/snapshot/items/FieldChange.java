@@ -34,7 +34,8 @@ public record FieldChange(
 
   /** Returns it with names in the place of the IDs in its lists. */
   public FieldChange naming(UnaryOperator<String> names) {
-    return withMembers(removed.stream().map(names).toList(), added.stream().map(names).toList());
+    return withMembers(
+        removed.stream().map(names).sorted().toList(), added.stream().map(names).sorted().toList());
   }
 
   /** Returns the change that takes it back. */

@@ -24,6 +24,11 @@ public final class Quotas {
         + Json.text(stored, "mount_path").orElse("");
   }
 
+  /** Returns whether a quota limits an engine, and not the cluster or a namespace. */
+  public static boolean limitsEngine(JsonObject stored) {
+    return !Json.text(stored, "mount_path").orElse("").isEmpty();
+  }
+
   /** Returns the path inside the engine that a quota limits, or an empty text. */
   public static String suffixOf(JsonObject stored) {
     return Json.text(stored, "path_suffix").orElse("");

@@ -75,6 +75,7 @@ public final class SystemForms {
       }
     }
     return new JsonItem(
-        limit, Fields.ofApi().ignores("name type").withDefaults(Json.of("group_by", "ip")));
+        limit,
+        Fields.ofApi().shows("path").ignores("name type").withDefaults(Json.of("group_by", "ip")));
   }
 }
