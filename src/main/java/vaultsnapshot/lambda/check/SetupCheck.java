@@ -97,7 +97,7 @@ public final class SetupCheck {
         checkVault(run, vault, secret.get());
       }
     }
-    markUntried("active node", "login", "snapshot capability", "revocation");
+    markUntried("active node", "login", SetupReport.SNAPSHOT_CAPABILITY, "revocation");
   }
 
   private void checkVault(Run run, VaultClient vault, ClusterSecret secret)
@@ -124,10 +124,13 @@ public final class SetupCheck {
     }
     if (session.get().token().kind() == VaultToken.Kind.LIMITED) {
       add("token", WARNING, LIMITED_LOGIN);
-      add("snapshot capability", NOT_TRIED, "Not checked, because this would use up the token.");
+      add(
+          SetupReport.SNAPSHOT_CAPABILITY,
+          NOT_TRIED,
+          "Not checked, because this would use up the token.");
     } else {
       check(
-          "snapshot capability",
+          SetupReport.SNAPSHOT_CAPABILITY,
           () -> requireSnapshotCapability(session.get()),
           found -> "The token has the capabilities " + found + " for " + SNAPSHOT_PATH + ".");
     }

@@ -14,12 +14,15 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
   /** The finding of a check that isn't tried although nothing is wrong. */
   static final String AWAITS_BACKUP = "Not checked yet. Check again after a backup.";
 
+  /** The name of the check that asks Vault whether the token may read snapshots. */
+  static final String SNAPSHOT_CAPABILITY = "snapshot capability";
+
   public enum Result {
     PASSED,
     /** Backups work, but you should change the setting. */
     WARNING,
     FAILED,
-    /** This check depends on one that failed, or on a backup. */
+    /** This check depends on one that failed or on a backup, or would use up the token. */
     NOT_TRIED
   }
 
@@ -31,11 +34,14 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
   public record Check(@SerializedName("check") String name, Result result, String finding) {}
 
   /**
-   * Returns whether a backup would probably succeed. An untried check follows a failed one, or
-   * awaits a backup.
+   * Returns whether a backup would probably succeed: no check has failed, and the token is known to
+   * be allowed to read snapshots. With a token of limited uses, that stays untried.
    */
   public boolean passed() {
-    return checks.stream().noneMatch(check -> check.result() == Result.FAILED);
+    return checks.stream().noneMatch(check -> check.result() == Result.FAILED)
+        && checks.stream()
+            .anyMatch(check ->
+                check.name().equals(SNAPSHOT_CAPABILITY) && check.result() == Result.PASSED);
   }
 
   /** Returns the result as indented JSON. */

@@ -752,7 +752,9 @@ final class RecoverEnginesIT {
     assertThat(cli.out()).contains("  meta/a: created again, change custom_metadata\n");
     recover("meta/", file, "yes", "--overwrite");
     assertThat(cli.out())
-        .contains("replaced: 1\n  meta/b: created again, change custom_metadata\n", "same: 3");
+        .contains(
+            "replaced: 1\n  meta/b: created again, change custom_metadata\n",
+            "Already as in the snapshot: 3");
     for (String name : List.of("a", "b")) {
       JsonObject live = api.get("meta/metadata/" + name).data();
       assertThat(live.getAsJsonObject("custom_metadata")).hasToString("{\"owner\":\"team\"}");
