@@ -411,6 +411,7 @@ final class UndoLaterWorkIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void lockedNamespaceIsNamedAndTheRestGoesOn() {
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/policies/acl/inside", POLICY, "old");
@@ -454,6 +455,7 @@ final class UndoLaterWorkIT {
   }
 
   @Test
+  @Tag("openbao-only")
   void deletedNamespaceIsNamedOnce() {
     vault.write("sys/namespaces/gone", "{}");
     vault.write("gone/sys/policies/acl/inside", POLICY, "old");
