@@ -39,7 +39,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       """
       The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. A snapshot from before the pause has them, and all old rates. This brings them back, and replaces later changes of the quotas' settings:
         vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
-      Choose one of your backups, or the file *-before-restore.snap of the killed command, if that has finished it. Don't choose a later one.\
+      Choose a backup from before the pause, or the file *-before-restore.snap in the folder in which the interrupted command ran.\
       """;
 
   private final CommandContext context;
@@ -92,7 +92,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       context.print(OLD_LIMITS);
     }
     context.print(
-        "To see whether the data is back, run that command again with --dry-run."
+        "To see whether the data is back, run the interrupted 'recover' or 'undo' again with --dry-run."
             + (openBao ? " If it is, restart and unseal each standby, or they may lack it." : ""));
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED

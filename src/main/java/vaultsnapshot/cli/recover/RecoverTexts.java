@@ -84,7 +84,7 @@ final class RecoverTexts {
       if (plan.decisions().values().stream()
           .allMatch(decision -> decision.action() == Action.EXPIRES)) {
         text.append(
-            " If something is missing or wrong, it was already so in this snapshot. Choose an earlier snapshot with --snapshot. With a bucket, 'vault-snapshot diff --since 7d' shows when it was lost.");
+            " If something is missing or wrong, it was already so in this snapshot. Choose an earlier snapshot with --snapshot. If your backups are in S3, 'vault-snapshot diff --since 7d' shows when it was lost.");
       }
     }
     return text.toString();

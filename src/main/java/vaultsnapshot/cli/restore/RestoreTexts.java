@@ -166,7 +166,7 @@ public final class RestoreTexts {
     }
     String all =
         comparison.target().contents().isEmpty()
-            ? "Nothing, because this cluster is new."
+            ? "No secrets, because this cluster is new."
             : "All data of this cluster.";
     return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
         + "\n"

@@ -119,8 +119,8 @@ public final class SystemItems implements ApiItems {
   }
 
   /**
-   * When a server moves an engine, it stores its quota with the path from before the move. Only the
-   * running server knows the new one.
+   * When a server moves an engine, it stores the engine's quota with the path from before the move.
+   * Only the running server knows the new one.
    */
   private LiveComparison compareMovedQuota(String name, JsonObject stored)
       throws IOException, InterruptedException {
@@ -129,7 +129,7 @@ public final class SystemItems implements ApiItems {
         ? SystemForms.compareQuota(source.live, name, stored, path.get())
         : LiveComparison.of(
             Difference.because(
-                "Its engine had been moved from %s, and the snapshot doesn't say where to. Create the quota with that engine's path and any rate. Then run this again with --overwrite."
+                "Its engine had been moved from %s, and the snapshot doesn't say where to. Create a quota of this name with the engine's present path and a high rate. Then run this again with --overwrite."
                     .formatted(Quotas.enginePathOf(stored))));
   }
 
