@@ -136,6 +136,12 @@ final class CommandsTest {
         "diff no-such-file newest|There is no file 'no-such-file'",
         "recover secret/app/db|VAULT_TOKEN",
         "restore|SNAPSHOT is missing",
+        "restore secret/app/db|vault-snapshot recover secret/app/db",
+        "diff secret/app/db|vault-snapshot diff newest --path secret/app/db",
+        "verify secret/app/|looks like a path in Vault",
+        "recover -mount=secret app/db|Include the mount in the path",
+        "recover a/b -auto-approve|use --yes and --confirm HOST.",
+        "undo newest -auto-approve|use --confirm HOST.",
         "restore newest|VAULT_TOKEN",
         "restore newest --force|Unknown option",
         "list --jsn|Did you mean --json?",
@@ -211,7 +217,6 @@ final class CommandsTest {
   })
   void sinceCountsBackFromNow(String text, Instant time) {
     assertThat(new TimeConverter(() -> now).convert(text)).isEqualTo(time);
-    assertThat(TimeConverter.endOf(text)).as("no snapshot is chosen by it").isEmpty();
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
@@ -49,6 +51,7 @@ public final class ListCommand implements Callable<Integer> {
 
   @Option(
       names = "--from",
+      converter = RelativeTime.class,
       paramLabel = "SNAPSHOT",
       description = "Start at this snapshot. Each page ends with the start of the next one.")
   private Optional<String> from = Optional.empty();
@@ -67,7 +70,9 @@ public final class ListCommand implements Callable<Integer> {
     }
     try (CatalogConnection store = CatalogConnection.open(context)) {
       Optional<SnapshotName> first =
-          from.isPresent() ? Optional.of(store.name(from.get())) : Optional.empty();
+          from.isPresent()
+              ? Optional.of(SnapshotSelector.name(context, store, from.get()))
+              : Optional.empty();
       SnapshotPage page =
           new SnapshotPageReader(store.catalog(), store.settings().cluster(), context::note)
               .page(since, first, limit);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -72,7 +73,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     String name = argument.replaceFirst("(?s)=.*", "");
     String word = name.replaceFirst("^--?", "");
     // Vault's own options have only one dash.
-    String suggestion = suggest("--" + word, optionNames());
+    String suggestion = hintFor(word).orElseGet(() -> suggest("--" + word, optionNames()));
     // After a single letter, a value can follow without a blank, as in -pSECRET.
     boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
     if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
@@ -83,6 +84,26 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
       suggestion = " Tokens come from VAULT_TOKEN, and keys from standard input. " + NEVER;
     }
     return "Unknown option '%s'.%s".formatted(name, suggestion);
+  }
+
+  /** Explains the options of Vault and Terraform that people type out of habit. */
+  private Optional<String> hintFor(String option) {
+    return switch (option) {
+      case "mount" -> Optional.of(" Include the mount in the path, as in secret/app/db.");
+      case "auto-approve" -> Optional.of(approvalHint());
+      default -> Optional.empty();
+    };
+  }
+
+  private String approvalHint() {
+    List<String> options =
+        Stream.of("--yes", "--confirm")
+            .filter(optionNames()::contains)
+            .map(name -> name.equals("--confirm") ? "--confirm HOST" : name)
+            .toList();
+    return options.isEmpty()
+        ? " Omit it."
+        : " To skip the confirmation, use %s.".formatted(String.join(" and ", options));
   }
 
   /** Of equal arguments, the last one is the surplus one. */

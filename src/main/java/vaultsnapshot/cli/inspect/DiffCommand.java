@@ -21,6 +21,7 @@ import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.FutureTime;
+import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -62,12 +63,14 @@ public final class DiffCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FROM",
       arity = "0..1",
+      converter = RelativeTime.class,
       description = SnapshotSelector.DESCRIPTION)
   private Optional<String> from = Optional.empty();
 
   @Parameters(
       index = "1",
       paramLabel = "TO",
+      converter = RelativeTime.class,
       arity = "0..1",
       description = "Compare with this snapshot (default: the running cluster).")
   private Optional<String> to = Optional.empty();
@@ -152,6 +155,7 @@ public final class DiffCommand implements Callable<Integer> {
 
   private Interval withCluster(String first, SnapshotUnsealer unsealer)
       throws IOException, InterruptedException {
+    CatalogConnection.refuseVaultPath(first);
     try (VaultClient vault = ClusterLogin.connect(context);
         SelectedSnapshot selected = SnapshotSelector.select(context, first);
         StagedFile file = StagedFile.createIn(context.temporaryFolder())) {

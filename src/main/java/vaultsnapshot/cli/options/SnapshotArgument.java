@@ -3,6 +3,7 @@ package vaultsnapshot.cli.options;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.core.errors.InvalidInputException;
 
@@ -14,9 +15,14 @@ public final class SnapshotArgument {
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
   private Optional<String> option = Optional.empty();
 
+  private Optional<String> resolved = Optional.empty();
+
   /** Returns the snapshot, or the newest one if none is named. */
   public String value() throws InvalidInputException {
-    return either(argument, option).orElse(SnapshotSelector.NEWEST);
+    if (resolved.isEmpty()) {
+      resolved = either(argument, option);
+    }
+    return resolved.orElse(SnapshotSelector.NEWEST);
   }
 
   /** Returns the snapshot of a command that must not guess it. */
@@ -39,6 +45,6 @@ public final class SnapshotArgument {
       throw new InvalidInputException(
           "--snapshot", "names another snapshot than the argument. Name only one");
     }
-    return argument.or(() -> option);
+    return argument.or(() -> option).map(new RelativeTime()::convert);
   }
 }

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.options;
 
 import java.io.IOException;
 import picocli.CommandLine.Option;
+import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
@@ -12,6 +13,7 @@ public final class SnapshotOption extends SpareKeyOption {
       names = "--snapshot",
       paramLabel = "SNAPSHOT",
       defaultValue = SnapshotSelector.NEWEST,
+      converter = RelativeTime.class,
       description = SnapshotSelector.DESCRIPTION)
   private String argument = SnapshotSelector.NEWEST;
 

@@ -32,8 +32,8 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
       Pattern.compile(
           SCHEME + "(?<bucket>[^/]+)/(?<path>(?<parent>(.+?/)??)(?<key>([^/]+/)?[^/]+))");
 
-  /** Dates in any order, such as 22.11.2026 or 11/22/26. */
-  private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}.*";
+  /** Dates in any order, such as 22.11.2026 or 11/22/26, but not the label 2026-11-22-upgrade. */
+  private static final String DATE = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}+(?!-[a-z]).*";
 
   private static final int MAX_EXAMPLES = 3;
 
@@ -56,6 +56,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
           "Unknown date '" + snapshot + "'",
           "write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z");
     }
+    refuseVaultPath(snapshot);
     context.cluster().findBucket(context);
     try {
       CatalogConnection store = open(context, Map.of());
@@ -72,6 +73,9 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
 
   /** Adds that {@code snapshot} isn't a file, because people can have mistyped its name. */
   public static InvalidInputException explain(InvalidInputException incomplete, String snapshot) {
+    if (isVaultPath(snapshot)) {
+      return notASnapshot(snapshot);
+    }
     return SnapshotSelector.until(snapshot).isPresent()
             || isAddress(snapshot)
             || SnapshotFile.find(snapshot).isPresent()
@@ -80,6 +84,32 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
             whyNoFile(Path.of(snapshot)).formatted(snapshot)
                 + ". To look for it in S3, correct the settings",
             incomplete.problems());
+  }
+
+  /** Fails if the user has typed a path in Vault instead of a snapshot. */
+  public static void refuseVaultPath(String snapshot) throws InvalidInputException {
+    if (isVaultPath(snapshot)) {
+      throw notASnapshot(snapshot);
+    }
+  }
+
+  /** Snapshot keys contain a timestamp, and files have an extension or an existing directory. */
+  private static boolean isVaultPath(String text) {
+    return text.matches("\\w[\\w-]*/(.*/)?[^./]*")
+        && !text.matches(".*/\\d{8}T.*")
+        && !Files.exists(Path.of(text.substring(0, text.indexOf('/'))));
+  }
+
+  private static InvalidInputException notASnapshot(String path) {
+    return new InvalidInputException(
+        "Unknown snapshot '" + path + "'",
+"""
+there is no such file, and it looks like a path in Vault. To recover that path, run:
+  vault-snapshot recover %1$s
+To see how it has changed, run:
+  vault-snapshot diff newest --path %1$s\
+"""
+            .formatted(Printable.shellWord(path)));
   }
 
   private static String whyNoFile(Path path) {
@@ -224,12 +254,12 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     return catalog().name(key).orElseThrow(() -> unknownSnapshot(text));
   }
 
-  private static InvalidInputException unknownSnapshot(String text) {
+  static InvalidInputException unknownSnapshot(String text) {
     return new InvalidInputException(
         "Unknown snapshot '" + text + "'",
         Files.isDirectory(Path.of(text))
             ? "it is a folder. Name the file in it"
-            : "it is neither a file nor a snapshot's name, key or address. Type 'newest', a UTC date or time such as 2026-11-22T14:00Z, or a key that 'vault-snapshot list' shows. A snapshot of another tool needs its whole s3:// address.");
+            : "it is neither a file nor a snapshot's name, label, key or address. Type 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z, or a key that 'vault-snapshot list' shows. A snapshot of another tool needs its whole s3:// address.");
   }
 
   @Override

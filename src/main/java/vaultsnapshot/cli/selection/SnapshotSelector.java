@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.foreign.ForeignFile;
 
@@ -16,7 +19,7 @@ import vaultsnapshot.recovery.foreign.ForeignFile;
 public final class SnapshotSelector {
   /** The help of the argument. */
   public static final String DESCRIPTION =
-      "Type 'newest' or 'latest', a file, or a key that 'list' shows. A UTC date or time (2026-11-22T14:00Z) selects the last snapshot up to then.";
+      "Use 'newest', a file, a label, or a key from 'list'. A UTC date or time (2026-11-22T14:00Z) or an age (2h) selects the last snapshot up to then.";
 
   public static final String NEWEST = "newest";
 
@@ -91,7 +94,9 @@ public final class SnapshotSelector {
       throws IOException, InterruptedException {
     Optional<Instant> until = until(argument);
     if (until.isEmpty()) {
-      return store.name(argument);
+      return StorageSettings.isValidLabel(argument)
+          ? withLabel(context, store, argument)
+          : store.name(argument);
     }
     FutureTime.check(context, argument);
     Optional<SnapshotName> newest =
@@ -102,6 +107,25 @@ public final class SnapshotSelector {
               + "\nIf snapshots were deleted, 'vault-snapshot list' names those that can be brought back.");
     }
     return newest.get();
+  }
+
+  private static SnapshotName withLabel(
+      CommandContext context, CatalogConnection store, String label)
+      throws IOException, InterruptedException {
+    List<SnapshotName> matches =
+        store.catalog().list().stream()
+            .map(ListedSnapshot::name)
+            .filter(name -> name.label().equals(Optional.of(label)))
+            .toList();
+    if (matches.isEmpty()) {
+      throw CatalogConnection.unknownSnapshot(label);
+    }
+    if (matches.size() > 1) {
+      context.warn(
+          "%d snapshots have the label '%s'. Using the newest, %s. To use another, pass its key."
+              .formatted(matches.size(), label, matches.getFirst().key()));
+    }
+    return matches.getFirst();
   }
 
   /** Returns up to when {@code argument} selects the newest data; empty if it names a snapshot. */

@@ -52,6 +52,10 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     return endOf(text).isPresent() && !text.substring(DATE_LENGTH).matches(".*[Zz+-].*");
   }
 
+  static boolean isRelative(String text) {
+    return AGO.matcher(text).matches();
+  }
+
   @Override
   public Instant convert(String text) {
     Matcher ago = AGO.matcher(text);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,16 @@ public final class SecretsInArguments {
 
   /** A long path can have only the characters of Base64, but it has fewer capitals. */
   private static final int MIN_CAPITALS = 6;
+
+  /** A switch between lowercase, uppercase and digits that doesn't start a capitalized word. */
+  private static final Pattern IRREGULARITY =
+      Pattern.compile(
+          "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
+
+  /** Allowed per key length, plus one per slash. A random key has about 19. */
+  private static final int MAX_IRREGULARITIES = 4;
+
+  private static final int KEY_LENGTH = 43;
 
   /** A message about a path can show just one of its folders. */
   private static final int MIN_PART = 4;
@@ -51,9 +62,24 @@ public final class SecretsInArguments {
     }
     Stream<String> base64 =
         find(BASE64_KEY, argument)
-            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS);
+            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS)
+            .filter(text -> !isPath(text));
     return Stream.concat(Stream.concat(find(TOKEN, argument), find(HEX_KEY, argument)), base64)
         .toList();
+  }
+
+  /** Checks every stretch that is as long as a key, because a key can be pasted into a path. */
+  private static boolean isPath(String text) {
+    return text.contains("/")
+        && text.matches("[^+=]*")
+        && IntStream.rangeClosed(0, text.length() - KEY_LENGTH)
+            .mapToObj(start -> text.substring(start, start + KEY_LENGTH))
+            .allMatch(SecretsInArguments::readsAsWords);
+  }
+
+  private static boolean readsAsWords(String text) {
+    long slashes = text.chars().filter(character -> character == '/').count();
+    return find(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
   }
 
   /** A snapshot's file can have its checksum as its name. */

@@ -5,6 +5,8 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -38,6 +40,8 @@ final class UndoTimesIT {
     vault.write("kv/good", "{'a':'old'}");
     vault.write("kv/db", "{'a':'old'}");
     vault.write("sys/policies/acl/payments", "{'policy':'#'}");
+    store("110000Z-before-upgrade");
+    store("120000Z-before-upgrade");
     store("122300Z");
     vault.write("kv/good", "{'a':'new'}");
     store("132300Z");
@@ -144,5 +148,24 @@ final class UndoTimesIT {
   void recoverSuggestsThePathOfAnItemWithThatName() {
     assertThat(output(run("recover policy/payments --dry-run"), 3))
         .contains("Did you mean sys/policies/acl/payments?");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "diff @",
+        "diff 12:23 @",
+        "kv list --snapshot @",
+        "usage @",
+        "list --limit 1 --from @"
+      })
+  void ageOrLabelSelectsASnapshot(String command) {
+    long minutes = Duration.between(Instant.parse(DAY + "13:40:00Z"), Instant.now()).toMinutes();
+
+    assertThat(output(run(command.replace("@", minutes + "m")), 0)).contains("T132300Z.snap");
+    assertThat(output(run(command.replace("@", "before-upgrade")), 0))
+        .contains("2 snapshots have the label", "T120000Z-before-upgrade.snap");
+    assertThat(output(run(command.replace("@", "2025-12-24-upgrade")), 2))
+        .contains("Unknown snapshot");
   }
 }

@@ -1,0 +1,22 @@
+package vaultsnapshot.cli.selection;
+
+import java.time.InstantSource;
+import picocli.CommandLine.ITypeConverter;
+
+/**
+ * Replaces a snapshot argument such as {@code 2h} with the time that it stands for. This happens
+ * once, so that a suggested command still selects the same snapshot when it is run later.
+ */
+public record RelativeTime(InstantSource clock) implements ITypeConverter<String> {
+  public RelativeTime() {
+    this(InstantSource.system());
+  }
+
+  /** Returns any other argument unchanged, including the name of an existing file. */
+  @Override
+  public String convert(String argument) {
+    return TimeConverter.isRelative(argument) && SnapshotFile.find(argument).isEmpty()
+        ? new TimeConverter(clock).convert(argument).toString()
+        : argument;
+  }
+}
