@@ -82,6 +82,16 @@ record LeftoverTexts(
           "it doesn't join %s again, because that group is its member now".formatted(path);
       case LINK_TO_NAMESAKE -> IdentityRemarks.ofNamesake(leftover, namespace);
       case LINKED_TO_COPY -> IdentityRemarks.ofCopy(path);
+      case UNKNOWN_RECORD ->
+          "unrecognized record: the change could be damage, or routine work such as a password rotation";
+      case KEPT_SIGNING_KEYS ->
+          "keeps its current signing keys, because the old ones may have leaked. To trust the old ones again, run: %1$s undo %2$s%3$s --path %4$s --old-credentials %4$s%5$s"
+              .formatted(
+                  program(),
+                  Printable.shellWord(from),
+                  to.map(snapshot -> " " + Printable.shellWord(snapshot)).orElse(""),
+                  word(leftover.item().path()),
+                  sharedOptions);
       case AUDIT_DEVICE ->
           "An audit device can stop the cluster, so enable it yourself, as it was.";
       case NAMESPACE_DELETED ->

@@ -70,6 +70,14 @@ final class PauseStep {
     HostConfirmation.require(context, target, confirmed, purpose, Optional.empty());
   }
 
+  /** Returns whether {@code --confirm} was given, and fails if it names another cluster. */
+  boolean isConfirmedByOption(ClusterAccess access) throws IOException, InterruptedException {
+    if (confirmed.isPresent()) {
+      confirm(TargetCluster.read(access.logIn()), "");
+    }
+    return confirmed.isPresent();
+  }
+
   /** On a terminal, a wrong {@code --confirm} must show before the key holders are called. */
   void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
     if (confirmed.isPresent() && context.terminal()) {

@@ -3,17 +3,21 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.recover.Recovery;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.RecoveryResult;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /**
@@ -59,6 +63,7 @@ record PreparedRun(
     // The pause comes first, because aliases need their login methods, and the pause needs the rate
     // limits as they were in the plan.
     boolean complete = pause.isEmpty() || writeInPause(step);
+    complete &= repair();
     if (plan.writes().isEmpty()) {
       String remaining = fit(folding -> RecoverTexts.remaining(plan, folding));
       if (pause.isPresent() && !remaining.isEmpty()) {
@@ -75,6 +80,43 @@ record PreparedRun(
     }
     access.context().print(fit(folding -> RecoverTexts.result(plan, result, folding)));
     return reportFailures(result.failures(), RecoverTexts.rest(plan, result)) && complete;
+  }
+
+  private boolean repair() throws IOException, InterruptedException {
+    boolean complete = true;
+    for (Wanted.Repair repair : plan.repairs()) {
+      Optional<String> problem = Repairs.run(access.api(), repair);
+      if (problem.isPresent()) {
+        access.context().fail(Printable.line(problem.get()));
+        complete = false;
+      } else {
+        access
+            .context()
+            .print(
+                "Recovered %s."
+                    .formatted(Printable.line(plan.request().show(repair.item().path().text()))));
+      }
+    }
+    return complete;
+  }
+
+  private Map<String, String> withRevertCommands(Map<String, String> failures) {
+    String namespace = access.context().namespace();
+    String variable =
+        namespace.isEmpty() ? "" : "VAULT_NAMESPACE=" + Printable.shellWord(namespace) + " ";
+    Map<String, String> all = new TreeMap<>(failures);
+    for (String path : plan.skippedUnknownRecords()) {
+      all.merge(
+          path,
+          "\nTo revert it anyway, run: %svault-snapshot recover %s --overwrite --snapshot %s%s"
+              .formatted(
+                  variable,
+                  Printable.shellWord(path),
+                  Printable.shellWord(file.location()),
+                  access.context().sharedOptions()),
+          String::concat);
+    }
+    return all;
   }
 
   /** Scripts read a line for each path. On a terminal, a number says the same. */
@@ -110,7 +152,10 @@ record PreparedRun(
             Stream.of(
                     failures.isEmpty()
                         ? ""
-                        : (RecoverTexts.failures(failures, folding) + "\n" + advice).strip(),
+                        : (RecoverTexts.failures(withRevertCommands(failures), folding)
+                                + "\n"
+                                + advice)
+                            .strip(),
                     plan.problems().isEmpty() ? "" : RecoverTexts.problems(plan, folding),
                     plan.obstacles().isEmpty()
                         ? ""

@@ -146,6 +146,7 @@ public final class RecoverCommand implements Callable<Integer> {
               new Selection(
                   all.stream().map(access::complete).toList(),
                   exclusions.stream().map(access::complete).map(WantedPath::path).toList()),
+              Selection.of(typed.stream().map(access::complete).toList()),
               Selection.of(
                   oldCredentials ? typed.stream().map(access::complete).toList() : List.of()),
               version,

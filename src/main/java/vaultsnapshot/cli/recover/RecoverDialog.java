@@ -146,6 +146,10 @@ record RecoverDialog(
     }
     // An item needs the same answer whether or not it has moved into the pause.
     boolean needsYes = !plan.writes().isEmpty() || plan.pauseReplacesApi();
+    // A script that repeats an interrupted pause has only --confirm.
+    if (!needsYes && !plan.repairs().isEmpty() && run.pause().isEmpty()) {
+      needsYes = !pauseStep.isConfirmedByOption(access);
+    }
     if (needsYes
         && !yes.confirms(
             context(), "Write %s to %s?".formatted(RecoverTexts.subject(plan), access.address()))) {

@@ -5,19 +5,21 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.RecoveryResult;
 import vaultsnapshot.recovery.recover.online.MissingEngine;
@@ -75,6 +77,7 @@ final class RecoverTexts {
     });
     text.append(list("Missing in Vault", missing).marking(plan.paused()).text(folding))
         .append(replacing.text(folding))
+        .append(repairs(plan).text(folding))
         .append(unchanged(plan, plan.items(Action.EXPIRES), folding))
         .append(lost(plan.lostFields(), folding))
         .append("Already as in the snapshot: ")
@@ -88,6 +91,20 @@ final class RecoverTexts {
       }
     }
     return text.toString();
+  }
+
+  private static Section repairs(RecoveryPlan plan) {
+    Section section = new Section("Left unfinished by an earlier run");
+    for (Wanted.Repair repair : plan.repairs()) {
+      String step =
+          switch (repair) {
+            case Wanted.RevocationList _ -> "build its missing CRL";
+            case Wanted.NewPassword _ -> "rotate its password";
+            case Wanted.CheckIn _ -> "check in its recovered accounts";
+          };
+      section.add(plan.request().show(repair.item().path().text()), List.of(step));
+    }
+    return section;
   }
 
   /** Returns whole lines about the engines that get items through the API. */
@@ -172,7 +189,10 @@ final class RecoverTexts {
 
   /** Returns all that the plan writes, for the question. */
   static String subject(RecoveryPlan plan) {
-    return subject(Stream.concat(plan.writes().keySet().stream(), plan.paused().stream()).toList());
+    Set<String> paths = new HashSet<>(plan.writes().keySet());
+    paths.addAll(plan.paused());
+    plan.repairs().forEach(repair -> paths.add(plan.request().show(repair.item().path().text())));
+    return subject(paths);
   }
 
   static String subject(Collection<String> paths) {

@@ -116,7 +116,7 @@ record UndoTexts(
       }
     }
     for (Leftover leftover : plan.leftovers()) {
-      Section own = leftover.reason() == Reason.KEPT_CREDENTIALS ? kept : leftOut;
+      Section own = leftover.reason().keepsCredentials() ? kept : leftOut;
       Section home = homes.computeIfAbsent(leftover.item().path(), _ -> own);
       if (home.equals(access) && leftover.reason().kind() == Reason.Kind.CONFLICT) {
         home.add(leftovers.show(leftover.item().path()), List.of("conflict"));
@@ -331,12 +331,11 @@ record UndoTexts(
 
   /** Repeats the notes that somebody could miss who reads only the last line. */
   private static String countKept(List<Leftover> all) {
-    long kept =
-        all.stream().filter(leftover -> leftover.reason() == Reason.KEPT_CREDENTIALS).count();
+    long kept = all.stream().filter(leftover -> leftover.reason().keepsCredentials()).count();
     long shortened =
         all.stream().filter(leftover -> leftover.reason() == Reason.REMOVED_VERSIONS).count();
     String credentials =
-        " %s %s, although the accident has changed them."
+        " %s %s, which changed between the snapshots."
             .formatted(
                 Amounts.count(kept, "item"),
                 kept == 1 ? "keeps its credentials" : "keep their credentials");

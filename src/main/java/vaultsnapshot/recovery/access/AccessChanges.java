@@ -106,6 +106,16 @@ public record AccessChanges(
     return new AccessChanges(all, secretIds);
   }
 
+  /**
+   * Adds recreated records of unknown meaning, each of which could be a used one-time credential.
+   */
+  public AccessChanges withUnknownRecords(List<String> paths) {
+    Map<String, List<String>> all = new LinkedHashMap<>(remarks);
+    paths.forEach(path ->
+        all.put(path, List.of("unrecognized record, which could be a used one-time credential")));
+    return new AccessChanges(all, secretIds);
+  }
+
   public boolean has(String path) {
     return remarks.containsKey(path);
   }

@@ -51,6 +51,11 @@ public record Choice(
     return refused.contains(item.id()) || matches(excluded, item);
   }
 
+  /** Returns whether the item's exact path was typed on the command line. */
+  public boolean names(ItemRef item) {
+    return item.paths().anyMatch(paths::contains);
+  }
+
   boolean wantsOldCredentials(ItemRef item) {
     return matches(oldCredentials, item);
   }

@@ -14,6 +14,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /** Merges roles, users, keys, CAs, policies and all other items that have records of their own. */
@@ -161,6 +162,11 @@ final class ItemMerge {
           ? Merge.NOTHING
           : Merge.leaving(item, now.isEmpty() ? Reason.DELETED_LATER : Reason.CREATED_AGAIN);
     }
+    if (old.source().type().form() == RecordType.Form.UNKNOWN
+        && !choice.names(item)
+        && !isSameSettings(old, now.get())) {
+      return Merge.leaving(item, Reason.UNKNOWN_RECORD);
+    }
     if (CaRecords.isRevokedSince(old, to)) {
       return Merge.leaving(item, Reason.REVOKED);
     }
@@ -201,7 +207,13 @@ final class ItemMerge {
                     now,
                     Optional.of(withFields(old, result.fields())),
                     oldCredentials))
-        .noting(item, Reason.KEPT_CREDENTIALS, oldCredentials ? List.of() : kept);
+        .noting(item, keptCredentialsOf(old), oldCredentials ? List.of() : kept);
+  }
+
+  private static Reason keptCredentialsOf(StoredItem item) {
+    return item.source().type().form() == RecordType.Form.OIDC_KEY
+        ? Reason.KEPT_SIGNING_KEYS
+        : Reason.KEPT_CREDENTIALS;
   }
 
   /** Only records in JSON have fields that are merged alone. All others go back as they were. */
@@ -247,7 +259,7 @@ final class ItemMerge {
     List<String> lost = old.credentialsLostIn(now);
     return choice.wantsOldCredentials(item) && !lost.isEmpty()
         ? Merge.writing(new Wanted.Item(item, engine, Optional.of(now), Optional.of(old), true))
-        : Merge.NOTHING.noting(item, Reason.KEPT_CREDENTIALS, lost);
+        : Merge.NOTHING.noting(item, keptCredentialsOf(old), lost);
   }
 
   /** An item that is stored by its ID could get a name that another one keeps. */

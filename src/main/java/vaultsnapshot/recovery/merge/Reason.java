@@ -42,6 +42,9 @@ public enum Reason {
    */
   LINK_TO_NAMESAKE(Kind.CONFLICT),
 
+  /** An unrecognized record has changed, and its exact path wasn't typed. */
+  UNKNOWN_RECORD(Kind.CONFLICT),
+
   AUDIT_DEVICE(Kind.IMPOSSIBLE),
   /** For the namespace itself, the detail is its path. */
   NAMESPACE_DELETED(Kind.IMPOSSIBLE),
@@ -62,13 +65,15 @@ public enum Reason {
 
   /** The details name the passwords and keys. */
   KEPT_CREDENTIALS(Kind.NOTE),
+  /** An OIDC key has none of its old signing keys, as after rotations that follow a leak. */
+  KEPT_SIGNING_KEYS(Kind.NOTE),
   /** The detail is the path of the link's other end, which is excluded or no longer exists. */
   LINK_LEFT_OUT(Kind.NOTE),
   /** The detail is the path of the true copy that gets a membership of its original. */
   LINKED_TO_COPY(Kind.NOTE),
   /** It is a KV secret that was deleted before the first snapshot. */
   ALREADY_DELETED(Kind.NOTE),
-  /** It is a KV secret whose time of deletion was set before the first snapshot. */
+  /** It is a KV secret, CA or policy whose expiry was set before the first snapshot. */
   EXPIRED(Kind.NOTE),
   /** The details are the numbers of a KV secret's older versions. */
   DESTROYED_VERSIONS(Kind.NOTE),
@@ -98,5 +103,9 @@ public enum Reason {
   /** Returns whether it is a conflict only because somebody could get in otherwise. */
   public boolean protectsAccess() {
     return this == BOUND_TO_SETTINGS || this == LIFTS_REVOCATION;
+  }
+
+  public boolean keepsCredentials() {
+    return this == KEPT_CREDENTIALS || this == KEPT_SIGNING_KEYS;
   }
 }

@@ -133,11 +133,17 @@ public sealed interface Wanted {
     Engine engine();
   }
 
+  /** The last step of recovering an item, which an interrupted run can have missed. */
+  sealed interface Repair extends FollowUp {}
+
+  /** The held accounts of a recovered LDAP library are checked in. */
+  record CheckIn(ItemRef item, Engine engine, String library) implements Repair {}
+
   /** A CA that is back gets a revocation list. */
-  record RevocationList(ItemRef item, Engine engine) implements FollowUp {}
+  record RevocationList(ItemRef item, Engine engine) implements Repair {}
 
   /** A static role that is back gets a password that the other system accepts. */
-  record NewPassword(ItemRef item, Engine engine, String role) implements FollowUp {}
+  record NewPassword(ItemRef item, Engine engine, String role) implements Repair {}
 
   /**
    * Versions of a KV secret lose the time of deletion that the accident's setting gave them.

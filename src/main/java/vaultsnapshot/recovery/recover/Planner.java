@@ -44,6 +44,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.StoredIssuers;
 import vaultsnapshot.recovery.write.pause.PauseContent;
@@ -77,6 +78,7 @@ final class Planner {
         new RecoveryRequest(
             typed.api(),
             spell(typed.selection()),
+            spell(typed.typed()),
             spell(typed.oldCredentials()),
             typed.version(),
             typed.permissions());
@@ -349,21 +351,43 @@ final class Planner {
         findAccessChanges(all, pause),
         throughApi,
         pause,
+        findRepairs(),
         pause.isEmpty() ? Map.of() : findObstacles(all, pause),
         absent);
+  }
+
+  private List<Wanted.Repair> findRepairs() throws IOException, InterruptedException {
+    List<Engine> engines =
+        request.selection().paths().stream()
+            .filter(path -> !path.isCopy())
+            .flatMap(path -> older.owning(path.path()).stream())
+            .distinct()
+            .toList();
+    Optional<Engines> fresh =
+        pausePlanner.hasReadCluster()
+            ? Optional.of(pausePlanner.presentEngines())
+            : Optional.empty();
+    return new Repairs(
+            older,
+            liveEngines,
+            fresh,
+            (_, item) -> request.selection().contains(item.path().text()),
+            _ -> false)
+        .find(engines);
   }
 
   private AccessChanges findAccessChanges(Findings all, PauseContent pause)
       throws IOException, InterruptedException {
     return AccessChanges.of(
-        all.decisions().keySet().stream().filter(all::writes).toList(),
-        List.of(older),
-        namespace ->
-            pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
-                ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
-                : LiveHolders.read(request.api().in(namespace)),
-        pause.secretIdsFrom(older),
-        request::show);
+            all.decisions().keySet().stream().filter(all::writes).toList(),
+            List.of(older),
+            namespace ->
+                pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
+                    ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
+                    : LiveHolders.read(request.api().in(namespace)),
+            pause.secretIdsFrom(older),
+            request::show)
+        .withUnknownRecords(pause.recreatedUnknownRecords());
   }
 
   private Map<String, String> findObstacles(Findings all, PauseContent content)

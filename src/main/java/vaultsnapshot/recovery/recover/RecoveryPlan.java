@@ -10,6 +10,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.plan.Decision;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
@@ -27,6 +28,7 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
  * @param same the number of items that Vault already has
  * @param paused the paths of what is written in the pause
  * @param pauseReplacesApi whether the pause writes items that otherwise need no pause
+ * @param repairs what an earlier run left unfinished
  * @param obstacles what must be cleared first. While there is any, nothing is written
  * @param absent the complete paths that the snapshot doesn't have, with explanations
  */
@@ -39,6 +41,7 @@ public record RecoveryPlan(
     AccessChanges access,
     OnlinePlan online,
     PauseContent pause,
+    List<Wanted.Repair> repairs,
     Map<String, String> obstacles,
     Map<WantedPath, String> absent) {
 
@@ -74,12 +77,13 @@ public record RecoveryPlan(
   }
 
   public boolean writesAnything() {
-    return decisions.values().stream().anyMatch(Decision::writes);
+    return !repairs.isEmpty() || decisions.values().stream().anyMatch(Decision::writes);
   }
 
   /** Returns whether Vault has all that the snapshot has at the wanted paths. */
   public boolean isSame() {
     return obstacles.isEmpty()
+        && repairs.isEmpty()
         && decisions.values().stream()
             .allMatch(decision ->
                 decision.action() == Action.NONE || decision.action() == Action.EXPIRES);
@@ -89,6 +93,13 @@ public record RecoveryPlan(
   public Set<String> needingOverwrite() {
     return select(
             decision -> decision.difference().marks().contains(Difference.Mark.NEEDS_OVERWRITE))
+        .keySet();
+  }
+
+  /** Returns the unrecognized records that are refused because their own path wasn't typed. */
+  public Set<String> skippedUnknownRecords() {
+    return select(
+            decision -> decision.difference().marks().contains(Difference.Mark.UNKNOWN_RECORD))
         .keySet();
   }
 

@@ -201,7 +201,7 @@ public final class Accident {
   public Merge merge(ThreeStates states, PresentCluster cluster, Choice choice)
       throws IOException, InterruptedException {
     Merge records = Merge.of(states, choice);
-    ReturnedItems returned = new ReturnedItems(older, names, states, cluster, choice);
+    ReturnedItems returned = new ReturnedItems(older, states, cluster, choice);
     return Merge.join(
             Stream.of(
                 records,

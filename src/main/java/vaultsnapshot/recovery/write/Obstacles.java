@@ -12,6 +12,7 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
+import vaultsnapshot.recovery.write.pause.LibraryAccounts;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.pause.RestoredMount;
@@ -48,6 +49,13 @@ public final class Obstacles {
         obstacles.put(engine.path().typedIn(namespace), String.join("\n", reasons));
       }
     }
+    new LibraryAccounts(pause, cluster.engines())
+        .conflicts()
+        .forEach((library, other) ->
+            obstacles.put(
+                library,
+                "%s now manages one of this library's accounts. Remove the account there, or exclude this library."
+                    .formatted(other.typedIn(namespace))));
     (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, token, isReplaced))
         .ifPresent(problem -> obstacles.put("Your token", problem));
     return obstacles;

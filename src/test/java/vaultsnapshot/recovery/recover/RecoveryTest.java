@@ -151,6 +151,7 @@ final class RecoveryTest {
         new RecoveryRequest(
             vault.session().data(""),
             selection,
+            selection,
             Selection.of(List.of()),
             Optional.empty(),
             overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
@@ -177,6 +178,7 @@ final class RecoveryTest {
             List.of(source),
             List.of()),
         PauseContent.NOTHING,
+        List.of(),
         Map.of(),
         Map.of());
   }

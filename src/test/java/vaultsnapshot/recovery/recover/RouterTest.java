@@ -98,6 +98,7 @@ typo/app/db               |                   | absent: isn't in this snapshot
             new Selection(
                 List.of(wanted),
                 options.contains("--exclude") ? List.of(path + "part") : List.of()),
+            Selection.of(List.of(wanted)),
             Selection.of(options.contains("--old-credentials") ? List.of(wanted) : List.of()),
             Optional.of(1L).filter(_ -> options.contains("--secret-version")),
             options.contains("--whole") ? Set.of(Permission.WHOLE) : Set.of());

@@ -69,6 +69,14 @@ public final class InstalledTools {
     return pathOf("nginx", "bin/nginx");
   }
 
+  /** Returns the directory with the unpacked packages of slapd, and skips the test without it. */
+  static Path slapd() {
+    assumeTrue(
+        Files.isExecutable(pathOf("slapd", "usr/sbin/slapd")),
+        "Needs slapd. Install it with: tools/install slapd");
+    return pathOf("slapd", "");
+  }
+
   public static Path zsh() {
     return installed("zsh", "bin/zsh");
   }

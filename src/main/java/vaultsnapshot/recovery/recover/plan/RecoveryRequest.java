@@ -10,12 +10,14 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  * What a user wants to recover.
  *
  * @param api reaches the cluster. Its namespace is the one in which the user types paths
+ * @param typed the paths on the command line, without those from a file
  * @param oldCredentials the items whose credentials go back too
  * @param version a version of a single secret, instead of the newest
  */
 public record RecoveryRequest(
     DataApi api,
     Selection selection,
+    Selection typed,
     Selection oldCredentials,
     Optional<Long> version,
     Set<Permission> permissions) {
@@ -43,13 +45,13 @@ public record RecoveryRequest(
   }
 
   public RecoveryRequest with(Selection other) {
-    return new RecoveryRequest(api, other, oldCredentials, version, permissions);
+    return new RecoveryRequest(api, other, typed, oldCredentials, version, permissions);
   }
 
   public RecoveryRequest with(Permission added) {
     Set<Permission> all = EnumSet.of(added);
     all.addAll(permissions);
-    return new RecoveryRequest(api, selection, oldCredentials, version, all);
+    return new RecoveryRequest(api, selection, typed, oldCredentials, version, all);
   }
 
   /**

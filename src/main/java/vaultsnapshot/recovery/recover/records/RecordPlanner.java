@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.compare.ApiLimits;
 import vaultsnapshot.recovery.write.compare.Difference;
@@ -279,6 +280,15 @@ final class RecordPlanner {
         new RecordComparison(
             Optional.of(item), present, request.oldCredentials().contains(item.path()));
     Difference difference = comparison.difference();
+    if (item.source().type().form() == RecordType.Form.UNKNOWN
+        && difference.state() == State.LOSES_VALUE
+        && (request.overwrite() || selection.names(item.path()))
+        && !request.typed().names(item.path())) {
+      difference =
+          Difference.because(
+                  "This unrecognized record has changed. It could hold a rotated password, so it is overwritten only if you type its exact path.")
+              .marked(Difference.Mark.UNKNOWN_RECORD);
+    }
     if (isBroughtAlong && item.isSettings()) {
       difference = Difference.MISSING;
     }

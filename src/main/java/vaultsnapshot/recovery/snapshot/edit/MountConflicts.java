@@ -77,7 +77,7 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
             ? ""
             : " -namespace=" + Printable.shellWord(engine.namespace());
     return """
-    Vault has %s, with data. If you have just recovered it, leave it out. Otherwise move it, which keeps its data, or disable it, which deletes its data. Both revoke its %s (%d):
+    Vault has %s, with data. If you have just recovered it, omit --whole to finish what is left. Otherwise move it, which keeps its data, or disable it, which deletes its data. Both revoke its %s (%d):
       %s move%s %s %s
       %s disable%s %s\
     """

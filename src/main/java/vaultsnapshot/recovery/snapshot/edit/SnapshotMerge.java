@@ -18,6 +18,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -28,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.UnknownContent;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
@@ -55,6 +57,9 @@ public final class SnapshotMerge {
 
   /** The empty and half removed mounts that the lost ones replace. */
   private final List<Engine> replaced = new ArrayList<>();
+
+  /** Encrypted values that replace entries of the lost mounts. See {@link StalePasswords}. */
+  private final Map<String, byte[]> marked = new HashMap<>();
 
   private final Engines planned;
   private final ByteArrayOutputStream quotas = new ByteArrayOutputStream();
@@ -101,6 +106,8 @@ public final class SnapshotMerge {
                 .formatted(engine.namespace()));
       }
       replaced.addAll(findRemains(planned, engine));
+      StalePasswords.markAll(oldEngines, engine)
+          .forEach((key, content) -> marked.put(key, beforePause.keyring().encrypt(key, content)));
     }
     copy(beforePause, QUOTAS, quotas);
     copy(beforePause, LIMITS, limits);
@@ -296,7 +303,7 @@ public final class SnapshotMerge {
       while (written.next("")) {
         String key = written.key();
         if (inMounts.test(key)) {
-          mounts.update(written.entry());
+          addToHash(mounts, written, written::value);
         }
         if (contents.containsKey(key)) {
           found.put(key, merged.keyring().decrypt(key, written.value()));
@@ -330,7 +337,12 @@ public final class SnapshotMerge {
     try (EntryReader reader = new EntryReader(from.archive().open())) {
       while (reader.next(folder)) {
         if (!changes.leftOut().contains(reader.key())) {
-          RewrittenArchive.writeEntry(to, reader.entry());
+          byte[] value = marked.get(reader.key());
+          if (value == null) {
+            RewrittenArchive.writeEntry(to, reader.entry());
+          } else {
+            RewrittenArchive.writeEntry(to, reader.key(), value);
+          }
         }
       }
     }
@@ -354,11 +366,16 @@ public final class SnapshotMerge {
       for (String folder : EntryReader.inStoredOrder(folders)) {
         while (reader.next(folder)) {
           if (!changes.leftOut().contains(reader.key())) {
-            digest.update(reader.entry());
+            addToHash(digest, reader, () -> Objects.requireNonNull(marked.get(reader.key())));
           }
         }
       }
     }
     return digest.digest();
+  }
+
+  private void addToHash(MessageDigest digest, EntryReader entry, Content<byte[]> markedValue)
+      throws IOException {
+    digest.update(marked.containsKey(entry.key()) ? markedValue.read() : entry.entry());
   }
 }

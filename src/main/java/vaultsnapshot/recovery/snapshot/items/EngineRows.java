@@ -28,6 +28,10 @@ final class EngineRows {
 
   private static final JsonObject KV_DEFAULTS = Json.of("delete_version_after", "0s");
 
+  /** Each check-in rotates the password. {@link StalePasswords} covers recovered libraries. */
+  private static final RecordType LIBRARY_ACCOUNTS =
+      noise("(checkout|password)/.+", "library check-outs");
+
   private EngineRows() {}
 
   static Map<String, List<RecordType>> all() {
@@ -230,6 +234,7 @@ final class EngineRows {
         .shows("static_account.username")
         .showsDurations("static_account.rotation_period")
         .withAccount("static_account.password", "static_account.username static_account.dn db_name")
+        .ignores(StalePasswords.MARK)
         .rotates("static_account.password static_account.last_password")
         .rotates("static_account.last_vault_rotation static_account.next_vault_rotation");
   }
@@ -242,7 +247,8 @@ final class EngineRows {
             .rotates("LDAP.last_bind_password LDAP.last_bind_password_rotation"),
         json("role/.+", "$0"),
         staticRole("$0"),
-        json("library/.+", "$0"));
+        json("library/.+", "$0"),
+        LIBRARY_ACCOUNTS);
   }
 
   private static List<RecordType> activeDirectory() {
@@ -256,7 +262,8 @@ final class EngineRows {
             .owns("creds/$1")
             .needsAnotherSystem(),
         RecordType.rotatedPassword("creds/.+"),
-        json("library/.+", "$0"));
+        json("library/.+", "$0"),
+        LIBRARY_ACCOUNTS);
   }
 
   private static List<RecordType> aws() {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -34,6 +35,9 @@ public final class ItemTable {
 
   /** The engine of the records that lie outside all engines. */
   static final String NO_ENGINE = "";
+
+  /** Vault's {@code sys/}, which has one more built-in policy than OpenBao's. */
+  static final String VAULT_SYSTEM = "system of Vault";
 
   public static final RecordType UNKNOWN = row(Form.UNKNOWN, ".*", "$0");
   static final RecordType LOCKED = row(Form.LOCKED, ".*", "/");
@@ -66,6 +70,11 @@ public final class ItemTable {
     rows.putAll(LoginRows.all());
     rows.put(NO_ENGINE, core());
     rows.put("system", system());
+    rows.put(
+        VAULT_SYSTEM,
+        Stream.concat(
+                Stream.of(noise("policy/" + Upgrades.VAULT_POLICY, BOOKKEEPING)), system().stream())
+            .toList());
     rows.put("identity", identity());
     rows.put("cubbyhole", List.of(noise(".*", "cubbyholes")));
     return Map.copyOf(rows);

@@ -23,6 +23,7 @@ public final class RecordNames {
   /** The paths of all namespaces by their folders. */
   private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
 
+  private final String systemKind;
   private final Set<String> readableFolders = new HashSet<>();
   private final Map<String, Owner> byFolder = new HashMap<>();
   private final Map<String, Owner> byAccessor = new HashMap<>();
@@ -33,6 +34,7 @@ public final class RecordNames {
   private record Owner(String path, String type, boolean isBuiltIn, boolean isSelfContained) {}
 
   public RecordNames(OpenSnapshot snapshot) throws IOException {
+    systemKind = snapshot.namespace("").isOfOpenBao() ? "system" : ItemTable.VAULT_SYSTEM;
     Namespace.folders(snapshot).forEach((path, folder) -> namespaces.put(folder, path));
     for (String path : snapshot.readableNamespaces()) {
       Namespace namespace = snapshot.namespace(path);
@@ -63,7 +65,7 @@ public final class RecordNames {
     // Tokens and leases can be told by their names, also where nothing can be decrypted.
     Owner engine =
         isWorkflow || folders.group("engine").equals("sys/")
-            ? new Owner(namespace + "sys/", "system", true, true)
+            ? new Owner(namespace + "sys/", systemKind, true, true)
             : byFolder.get(folders.group());
     String folder = engine == null ? home : folders.group();
     String name = key.substring(folder.length());

@@ -23,13 +23,19 @@ import vaultsnapshot.core.text.Json;
  */
 public final class Upgrades {
   /** The server writes these policies itself, and refuses changes. */
-  public static final Set<String> OWN_POLICIES =
-      Set.of("root", "response-wrapping", "control-group");
+  static final Set<String> OWN_POLICIES = Set.of("root", "response-wrapping");
+
+  /** Built into Vault, but an ordinary policy name in OpenBao. */
+  static final String VAULT_POLICY = "control-group";
 
   private static final String HEADERS = "allowed_response_headers";
   private static final JsonPrimitive OWN_HEADER = new JsonPrimitive("Location");
 
   private Upgrades() {}
+
+  public static boolean isOwnPolicy(String name, boolean isOpenBao) {
+    return OWN_POLICIES.contains(name) || (!isOpenBao && name.equals(VAULT_POLICY));
+  }
 
   /** Returns a value that has only the server's own fields, without the unset ones at any depth. */
   static JsonElement withoutUnsetFields(JsonElement value) {

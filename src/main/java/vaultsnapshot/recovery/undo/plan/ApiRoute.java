@@ -100,6 +100,7 @@ final class ApiRoute {
         switch (followUp) {
           case Wanted.RevocationList _ -> "build its revocation list, which is missing";
           case Wanted.NewPassword _ -> "rotate its password, which is still that of the snapshot";
+          case Wanted.CheckIn _ -> "check in its recovered accounts, which rotates their passwords";
           case Wanted.KeptVersions kept ->
               "keep version %s, which the accident's delete_version_after would delete or has deleted"
                   .formatted(

@@ -91,11 +91,12 @@ public final class UndoPlanner {
   private AccessChanges findAccessChanges(List<PlannedWrite> writes, PauseContent pause)
       throws IOException, InterruptedException {
     return AccessChanges.of(
-        writes.stream().map(write -> write.path().text()).toList(),
-        List.of(older, cluster.engines()),
-        namespace -> PolicyHolders.in(cluster.engines(), namespace),
-        pause.secretIdsFrom(older),
-        path -> new FullPath(path).typedIn(choice.namespace()));
+            writes.stream().map(write -> write.path().text()).toList(),
+            List.of(older, cluster.engines()),
+            namespace -> PolicyHolders.in(cluster.engines(), namespace),
+            pause.secretIdsFrom(older),
+            path -> new FullPath(path).typedIn(choice.namespace()))
+        .withUnknownRecords(pause.recreatedUnknownRecords());
   }
 
   private Map<String, String> findObstacles(List<PlannedWrite> writes, PauseContent pause)

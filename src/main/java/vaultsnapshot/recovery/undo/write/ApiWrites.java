@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.undo.plan.PlannedWrite;
 import vaultsnapshot.recovery.undo.plan.UndoPlan;
+import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.ApiForms;
 import vaultsnapshot.recovery.write.api.ChangedSincePlan;
 import vaultsnapshot.recovery.write.api.IdentityWrites;
@@ -32,7 +33,6 @@ import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
-import vaultsnapshot.recovery.write.pause.RestoredMount;
 
 /** Makes the writes of a confirmed plan that need no pause. It runs after the pause. */
 public final class ApiWrites {
@@ -128,10 +128,7 @@ public final class ApiWrites {
     LiveEngine live = liveEngine(followUp.engine());
     Optional<String> problem = Optional.empty();
     switch (followUp) {
-      case Wanted.RevocationList _ ->
-          problem = RestoredMount.buildRevocationLists(live.api(), live.path());
-      case Wanted.NewPassword role ->
-          problem = RestoredMount.rotate(live.api(), live.path(), role.role());
+      case Wanted.Repair repair -> problem = Repairs.run(api, repair);
       case Wanted.KeptVersions kept -> SecretWrites.keep(live, kept);
     }
     if (problem.isPresent()) {

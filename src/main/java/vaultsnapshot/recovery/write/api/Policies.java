@@ -53,7 +53,7 @@ public record Policies(LiveEngine system, Products products) {
   public void read(Map<String, JsonObject> policies, Receiver<Item> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
-      if (!Upgrades.OWN_POLICIES.contains(policy.getKey())) {
+      if (!Upgrades.isOwnPolicy(policy.getKey(), products.fromOpenBao())) {
         String name = FOLDER + policy.getKey();
         JsonObject stored = policy.getValue();
         receiver.accept(

@@ -51,6 +51,8 @@ public record Difference(
     CREATED_AGAIN,
     /** It has another ID afterwards, and a pause would bring the old one back. */
     NEW_ID,
+    /** It is an unrecognized record, and is refused because its own path wasn't typed. */
+    UNKNOWN_RECORD,
     /** It is refused, because Vault would lose its present value. */
     NEEDS_OVERWRITE
   }

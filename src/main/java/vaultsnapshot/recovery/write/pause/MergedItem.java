@@ -11,6 +11,9 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.compare.RecordComparison;
 
@@ -36,14 +39,37 @@ public record MergedItem(
   /** Returns an item that gets the records of a comparison. */
   public static MergedItem of(
       String path, Engine engine, StoredItem item, RecordComparison records) {
+    List<RecordChange> changes = records.changes(path, engine.uuid());
+    boolean hasStalePassword =
+        records.hasOldCredentials()
+            && StalePasswords.hasStaticRoles(engine.mount())
+            && item.source().name().startsWith(StalePasswords.STATIC_ROLES);
     return new MergedItem(
         path,
         engine,
         item.source().name(),
         records.login(engine.mount()),
         records.hasOldCredentials(),
-        records.changes(path, engine.uuid()),
+        hasStalePassword ? changes.stream().map(MergedItem::markStale).toList() : changes,
         List.of());
+  }
+
+  private static RecordChange markStale(RecordChange role) {
+    return new RecordChange(
+        role.item(),
+        role.engineId(),
+        role.key(),
+        role.before(),
+        role.after().map(StalePasswords::markRole));
+  }
+
+  boolean isLibrary() {
+    return StalePasswords.hasLibraries(engine.mount()) && name.startsWith(StalePasswords.LIBRARIES);
+  }
+
+  boolean recreatesUnknownRecord() {
+    return ItemTable.find(ItemTable.kindOf(engine.mount()), name).form() == RecordType.Form.UNKNOWN
+        && records.stream().anyMatch(record -> record.before().isEmpty());
   }
 
   /**
@@ -85,6 +111,9 @@ public record MergedItem(
     } catch (VaultException failure) {
       return List.of(
           "%s is back, but couldn't be unlocked: %s".formatted(path, failure.getMessage()));
+    }
+    if (isLibrary()) {
+      return LibraryCheckIn.run(api, mount.path(), last).stream().toList();
     }
     if (needsRotation()) {
       return RestoredMount.rotate(api, mount.path(), last).stream().toList();

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.write.pause;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,17 @@ public record PauseContent(
   }
 
   /** Returns what the merged snapshot gets. */
-  SnapshotMerge.Changes changes() {
-    return new SnapshotMerge.Changes(engines, leftOut, movedAside, records(), identities());
+  SnapshotMerge.Changes changes(Engines cluster) throws IOException {
+    List<RecordChange> all = new ArrayList<>(records());
+    all.addAll(new LibraryAccounts(this, cluster).missingCheckOuts());
+    return new SnapshotMerge.Changes(engines, leftOut, movedAside, all, identities());
+  }
+
+  /**
+   * Returns the typed paths of the missing records that it recreates without knowing their meaning.
+   */
+  public List<String> recreatedUnknownRecords() {
+    return items.stream().filter(MergedItem::recreatesUnknownRecord).map(MergedItem::path).toList();
   }
 
   List<RecordChange> records() {

@@ -50,7 +50,8 @@ public record PausePlan(
       PresentCluster cluster, OpenSnapshot older, PauseContent content, Polling time)
       throws IOException, InterruptedException {
     List<Engine> mounts = content.engines();
-    SnapshotMerge merge = new SnapshotMerge(cluster.snapshot(), older, content.changes());
+    SnapshotMerge merge =
+        new SnapshotMerge(cluster.snapshot(), older, content.changes(cluster.engines()));
     List<Mount> added = mounts.stream().map(Engine::mount).toList();
     List<TargetWarning> warnings =
         TargetCheck.runAll(

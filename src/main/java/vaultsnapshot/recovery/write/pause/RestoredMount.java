@@ -13,6 +13,7 @@ import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 
 /** Makes sure that an engine or login method works after the restore that brings it back. */
 public final class RestoredMount {
@@ -40,10 +41,6 @@ public final class RestoredMount {
                 .formatted(mount.path(), Plugin.of(mount).title())));
   }
 
-  public static boolean hasStaticRoles(Mount mount) {
-    return !mount.isLogin() && STATIC_ROLES.containsKey(mount.type());
-  }
-
   /** Returns what doesn't work yet, and what to do about it. */
   public static List<String> activate(DataApi api, Mount mount) throws InterruptedException {
     List<String> problems = new ArrayList<>(announce(api, mount));
@@ -52,14 +49,35 @@ public final class RestoredMount {
         problems.addAll(connect(api, mount.path()));
       }
       // Their passwords may have been rotated between the snapshot and the disabling.
-      String roles = STATIC_ROLES.get(mount.type());
-      for (String role : roles == null ? List.<String>of() : api.list(mount.path() + roles)) {
-        rotate(api, mount.path(), role).ifPresent(problems::add);
+      if (StalePasswords.hasStaticRoles(mount)) {
+        for (String role :
+            listRecursively(api, mount.path() + STATIC_ROLES.get(mount.type()) + "/")) {
+          rotate(api, mount.path(), role).ifPresent(problems::add);
+        }
+      }
+      if (StalePasswords.hasLibraries(mount)) {
+        for (String library : listRecursively(api, mount.path() + StalePasswords.LIBRARIES)) {
+          LibraryCheckIn.run(api, mount.path(), library).ifPresent(problems::add);
+        }
       }
     } catch (VaultException failure) {
       problems.add(unchecked(mount, failure));
     }
     return problems;
+  }
+
+  /** Names can be nested, as in {@code team/app}. */
+  private static List<String> listRecursively(DataApi api, String prefix)
+      throws VaultException, InterruptedException {
+    List<String> names = new ArrayList<>();
+    for (String name : api.list(prefix)) {
+      if (name.endsWith("/")) {
+        listRecursively(api, prefix + name).forEach(rest -> names.add(name + rest));
+      } else {
+        names.add(name);
+      }
+    }
+    return names;
   }
 
   /** Makes a mount known to the standbys, and asks whether it answers. */

@@ -51,7 +51,8 @@ final class SelectionTest {
 
   private Findings newFindings() {
     RecoveryRequest request =
-        new RecoveryRequest(null, selection, Selection.of(List.of()), Optional.empty(), Set.of());
+        new RecoveryRequest(
+            null, selection, selection, Selection.of(List.of()), Optional.empty(), Set.of());
     return new Findings(request, () -> {});
   }
 }

@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
  */
 final class CertificateAuthorities {
   static final String CA_MISSING = "Its CA is missing. Recover that first.";
-  private static final String DEFAULTS = "config/issuers";
+  static final String DEFAULTS = "config/issuers";
 
   private final Map<String, JsonObject> records;
   private final LiveEngine live;
@@ -99,13 +99,14 @@ final class CertificateAuthorities {
               .losing(() -> PkiKeys.lostFields(keyOf(issuer).orElse(Json.of()))));
     }
     StoredIssuer defaultIssuer = issuers.get(text(oldDefaults(), "default"));
-    if (defaultIssuer != null && live.exists()) {
+    if (defaultIssuer != null) {
       items.add(
           new Item(
               DEFAULTS,
               _ ->
                   new LiveComparison(
-                      compareDefault(defaultIssuer), () -> makeDefault(defaultIssuer))));
+                      compareDefault(defaultIssuer), () -> makeDefault(defaultIssuer)),
+              () -> whenMissing(defaultIssuer.id())));
     }
     pending.forEach((id, key) -> items.add(keys.pending(id, key)));
     return items;

@@ -64,9 +64,16 @@ public final class PkiItems implements ApiItems {
         source.home().entries(source.engine.mount(), RECORDS),
         source.live,
         source.products(),
-        source::wants,
+        name -> source.wants(name) && !isImplied(name, source),
         source::selects,
         source.show(""));
+  }
+
+  /** In a new engine, importing the default CA sets the default too. */
+  private static boolean isImplied(String name, OnlineEngine source) {
+    return name.equals(CertificateAuthorities.DEFAULTS)
+        && !source.live.exists()
+        && !source.isNamed(name);
   }
 
   /** Returns the records in a folder, by the rest of their names. */
