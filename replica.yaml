@@ -139,6 +139,8 @@ Resources:
                 - s3:PutObject
                 - s3:PutObjectTagging
                 - s3:PutObjectVersionTagging
+                - s3:DeleteObjectTagging
+                - s3:DeleteObjectVersionTagging
                 - s3:DeleteObject
                 - s3:DeleteObjectVersion
                 - s3:ReplicateDelete

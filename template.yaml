@@ -355,6 +355,12 @@ Resources:
               Action:
                 - s3:DeleteObject
                 - s3:DeleteObjectVersion
+                # A kept snapshot expires once its tag is removed.
+                - s3:DeleteObjectTagging
+                - s3:DeleteObjectVersionTagging
+                # Replication from another bucket could replace a snapshot without s3:PutObject.
+                - s3:ReplicateObject
+                - s3:ReplicateTags
                 - s3:ReplicateDelete
                 - s3:PutObjectRetention
                 - s3:PutObjectLegalHold
@@ -526,7 +532,7 @@ Resources:
               # A tag would let a spare key expire, and a forged one would silence the audit.
               - Sid: LeaveSpareKeysAlone
                 Effect: Deny
-                Action: [s3:PutObject, s3:PutObjectTagging]
+                Action: [s3:PutObject, s3:PutObjectTagging, s3:PutObjectVersionTagging, s3:DeleteObjectTagging, s3:DeleteObjectVersionTagging]
                 Resource: !Sub
                   - "arn:${AWS::Partition}:s3:::${Name}/${ClusterName}/spare-keys/*"
                   - Name: !If [CreatesBucket, !Ref Bucket, !Ref ExistingBucketName]
@@ -1003,7 +1009,7 @@ Outputs:
           - !Sub
             - >-
               ,
-              {"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteObject", "s3:DeleteObjectVersion", "s3:ReplicateDelete", "s3:PutObjectRetention", "s3:PutObjectLegalHold", "s3:BypassGovernanceRetention", "s3:UpdateObjectEncryption"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}/${ClusterName}/*", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}"]}}},
+              {"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteObject", "s3:DeleteObjectVersion", "s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging", "s3:ReplicateObject", "s3:ReplicateTags", "s3:ReplicateDelete", "s3:PutObjectRetention", "s3:PutObjectLegalHold", "s3:BypassGovernanceRetention", "s3:UpdateObjectEncryption"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}/${ClusterName}/*", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}"]}}},
               {"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteBucket", "s3:DeleteBucketPolicy", "s3:PutBucketPolicy", "s3:PutBucketVersioning", "s3:PutBucketObjectLockConfiguration", "s3:PutBucketPublicAccessBlock", "s3:PutEncryptionConfiguration", "s3:PutLifecycleConfiguration", "s3:PutReplicationConfiguration"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}"]}}},
               {"Effect": "Deny", "Principal": "*", "Action": ["s3:PutObjectTagging", "s3:PutObjectVersionTagging"], "Resource": "arn:${AWS::Partition}:s3:::${ExistingBucketName}/${ClusterName}/*", "Condition": {"StringNotLike": {"aws:PrincipalArn": ["${Administrators}", "${SnapshotRole.Arn}"]}}}
             - Administrators: !Join ['", "', !Split [",", !Sub "${AdministratorArns},arn:${AWS::Partition}:iam::${AWS::AccountId}:root"]]

@@ -148,8 +148,11 @@ final class TemplateTest {
     Stack replica =
         Template.read("replica.yaml")
             .deployed(new Place("eu-west-1", "123456789012"), parameters, Map.of());
+    Set<String> denied = deniedActions(main.properties("BucketPolicy").get("PolicyDocument"));
+    // The replica receives its copies through these actions.
+    denied.removeAll(Set.of("s3:ReplicateObject", "s3:ReplicateTags"));
     assertThat(deniedActions(replica.properties("BucketPolicy").get("PolicyDocument")))
-        .containsAll(deniedActions(main.properties("BucketPolicy").get("PolicyDocument")));
+        .containsAll(denied);
     assertThat(deniedActions(replica.properties("Key").get("KeyPolicy")))
         .isEqualTo(deniedActions(main.properties("Key").get("KeyPolicy")));
     assertThat(replica.properties("Bucket").get("LifecycleConfiguration"))

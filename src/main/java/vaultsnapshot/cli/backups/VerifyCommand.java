@@ -197,11 +197,12 @@ public final class VerifyCommand implements Callable<Integer> {
       return List.of();
     }
     Instant from = several ? since.orElse(Instant.MIN) : selected.getFirst().scheduledAt();
-    return store.catalog().findDeleted().stream()
-        .filter(name -> !name.scheduledAt().isBefore(from))
-        .filter(name -> !name.scheduledAt().isAfter(until.get()))
-        .filter(name -> several || !name.beforeRestore())
-        .toList();
+    return store
+        .catalog()
+        .findDeleted(name ->
+            !name.scheduledAt().isBefore(from)
+                && !name.scheduledAt().isAfter(until.get())
+                && (several || !name.beforeRestore()));
   }
 
   private SnapshotResult verify(CatalogConnection store, SnapshotName name)

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.core.archive.ArchiveVerifier;
@@ -112,12 +113,17 @@ public record SnapshotCatalog(Bucket bucket) {
     return snapshots;
   }
 
-  /** Returns the snapshots that something deleted before their time, but not their receipts. */
-  public List<SnapshotName> findDeleted() throws BucketException, InterruptedException {
+  /**
+   * Returns the snapshots that something deleted before their time, but not their receipts.
+   *
+   * @param relevant selects the snapshots to examine. Each needs s3:GetObjectTagging on its receipt
+   */
+  public List<SnapshotName> findDeleted(Predicate<SnapshotName> relevant)
+      throws BucketException, InterruptedException {
     List<SnapshotName> deleted = new ArrayList<>();
     for (SnapshotName name : listFolder().withoutSnapshot()) {
       // S3 can delete an expired snapshot some days before its receipt, which has the same tag.
-      if (!bucket.tags(name.receiptKey()).containsKey(Tier.TAG)) {
+      if (relevant.test(name) && !bucket.tags(name.receiptKey()).containsKey(Tier.TAG)) {
         deleted.add(name);
       }
     }

@@ -176,6 +176,10 @@ public record BucketCheck(Bucket bucket) {
             && policy.denies("s3:PutObjectTagging", snapshot, ADMINISTRATORS)
             && policy.denies("s3:PutLifecycleConfiguration", arn, ADMINISTRATORS))) {
       missing.add("deletion by others than AdministratorArns");
+    } else if (settings.onlyAdministratorsDelete()
+        && !(policy.denies("s3:DeleteObjectTagging", snapshot, ADMINISTRATORS)
+            && policy.denies("s3:DeleteObjectVersionTagging", snapshot, ADMINISTRATORS))) {
+      missing.add("removal of retention tags by non-administrators");
     }
     return missing.isEmpty()
         ? new Assessment(PASSED, "The bucket policy protects the snapshots.")

@@ -1,6 +1,7 @@
 package vaultsnapshot.core.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,7 +104,7 @@ final class SnapshotLookupTest {
       bucket.put("prod/" + stamp + ".json", CONTENT, Map.of());
     }
     bucket.tag("prod/20261122T020000Z.json", Map.of("retention", "hourly"));
-    assertThat(catalog.findDeleted())
+    assertThat(catalog.findDeleted(_ -> true))
         .extracting(SnapshotName::stamp)
         .containsExactly("20261122T030000Z");
   }
@@ -169,6 +170,15 @@ final class SnapshotLookupTest {
 
     bucket.tag("prod/20261101T010000Z.snap", Map.of("retention", tag));
     assertThat(page().getLast().keptUntil().orElseThrow()).asString().startsWith(end);
+  }
+
+  @Test
+  void unrelatedReceiptNeedsNoPermissionForTags() throws Exception {
+    bucket.put("prod/20261122T010000Z.json", CONTENT, Map.of());
+    bucket.refusing(9, "GET .*tagging.*", 403, "AccessDenied");
+    assertThat(catalog.findDeleted(name -> name.stamp().startsWith("20261123"))).isEmpty();
+    assertThatThrownBy(() -> catalog.findDeleted(_ -> true))
+        .hasMessageContaining("GetObjectTagging");
   }
 
   private void storeFrom(String cluster, String... stamps) {

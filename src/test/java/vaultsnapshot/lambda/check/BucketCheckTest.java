@@ -135,6 +135,8 @@ final class BucketCheckTest {
         .contains("doesn't deny deletion by others than AdministratorArns.");
     policy = templatePolicy(Map.of("AdministratorArns", "arn:aws:iam::123456789012:role/admin"));
     assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
+    policy = policy.replace("\"s3:DeleteObjectTagging\",", "");
+    assertThat(check("bucket: policy").finding()).contains("removal of retention tags");
   }
 
   @Test

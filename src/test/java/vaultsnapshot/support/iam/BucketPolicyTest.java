@@ -44,7 +44,11 @@ final class BucketPolicyTest {
       strings = {
         "s3:DeleteObject",
         "s3:DeleteObjectVersion",
+        "s3:DeleteObjectTagging",
+        "s3:DeleteObjectVersionTagging",
         "s3:ReplicateDelete",
+        "s3:ReplicateObject",
+        "s3:ReplicateTags",
         "s3:BypassGovernanceRetention",
         "s3:PutObjectTagging",
         "s3:PutLifecycleConfiguration",
@@ -99,6 +103,14 @@ final class BucketPolicyTest {
     assertThat(Policies.of(STACK, "SnapshotRole").allow(change.apply(SNAPSHOT))).isTrue();
     assertThat(Policies.of(STACK, "SnapshotRole").allow(change.apply(spareKey))).isFalse();
     assertThat(Policies.of(STACK, "AuditRole").allow(change.apply(spareKey))).isFalse();
+  }
+
+  @Test
+  void stringEqualsIsCaseSensitive() {
+    Policies role = Policies.of(STACK, "SnapshotRole");
+    AccessRequest tag = request(STACK.arn("SnapshotRole"), "s3:PutObjectTagging", SNAPSHOT);
+    assertThat(role.allow(tag.with("s3:RequestObjectTag/retention", "hourly"))).isTrue();
+    assertThat(role.allow(tag.with("s3:RequestObjectTag/retention", "Hourly"))).isFalse();
   }
 
   private static AccessRequest request(String caller, String action, String resource) {

@@ -115,7 +115,8 @@ public record Policies(List<JsonObject> identity, List<JsonObject> resource) {
       String operator, Optional<List<String>> values, List<String> expected) {
     return switch (operator) {
       case "Null" -> expected.contains(Boolean.toString(values.isEmpty()));
-      case "Bool", "StringEquals" -> matchesAny(values, expected, String::equalsIgnoreCase);
+      case "StringEquals" -> matchesAny(values, expected, String::equals);
+      case "Bool" -> matchesAny(values, expected, String::equalsIgnoreCase);
       case "StringLike" -> matchesAny(values, expected, Policies::like);
       case "StringLikeIfExists" -> values.isEmpty() || matchesAny(values, expected, Policies::like);
       case "StringNotLike" -> !matchesAny(values, expected, Policies::like);
