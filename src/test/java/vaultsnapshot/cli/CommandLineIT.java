@@ -67,7 +67,7 @@ final class CommandLineIT {
   void packagedCommandTakesASnapshot() {
     Result taken =
         new CommandLineProcess(folder, cli("packaged").variables())
-            .run("snapshot", "--label", "before-upgrade", "--json");
+            .run("snapshot", "--label", "Before_Upgrade", "--json");
     assertThat(taken.exitCode()).as(taken.err()).isEqualTo(ExitCode.SUCCESS);
     JsonObject receipt = json(taken);
     assertThat(receipt.get("status").getAsString()).isEqualTo("stored");

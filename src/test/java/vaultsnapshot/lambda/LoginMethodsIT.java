@@ -25,7 +25,8 @@ import vaultsnapshot.support.servers.LocalIssuer;
 
 /**
  * Each login method works, also at another mount, and its token is revoked. OpenBao has no {@code
- * aws} method and no LDAP server is here, so these two use a fake Vault.
+ * aws} method and no LDAP server is here, so these two use a fake Vault. {@code AwsIamLoginIT}
+ * tests {@code aws} with a real one.
  */
 @Tag("both-products")
 final class LoginMethodsIT {

@@ -2,9 +2,10 @@ package vaultsnapshot.cli.backups;
 
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.BackupRequest;
-import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.config.Labels;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
 
@@ -21,13 +22,11 @@ public final class BackupOptions {
   private boolean json;
 
   public String label() throws InvalidInputException {
-    if (!StorageSettings.isValidLabel(label)) {
-      throw new InvalidInputException(
-          "--label",
-          "got '%s'. Use up to 63 characters of a-z, 0-9 and '-', and don't begin with '-'"
-              .formatted(label));
-    }
-    return label;
+    // Normalising could turn a pasted unseal key into a valid label, and put it in an object name.
+    return Labels.normalise(label)
+        .filter(normal -> normal.equals(label) || !SecretsInArguments.hasSecret(label))
+        .orElseThrow(() ->
+            new InvalidInputException("--label", "got '%s'. %s".formatted(label, Labels.ADVICE)));
   }
 
   /** Prints the command's result. */

@@ -84,6 +84,7 @@ public final class Backup {
         run.time("previous-snapshot", () -> findPreviousSnapshot(run));
     ClusterSecret secret =
         run.time("credentials", () -> dependencies.secrets().read(run.deadline()));
+    secret.warning().ifPresent(dependencies.log()::warn);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
       if (existing.isPresent()) {
         return useExistingOfThisCluster(run, existing.get(), vault);

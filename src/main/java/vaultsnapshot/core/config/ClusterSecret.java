@@ -12,6 +12,7 @@ import vaultsnapshot.core.errors.Problems;
  * fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
+ * @param ignoredKeys the names of extra keys, in a form that is safe to log
  */
 public record ClusterSecret(
     Login login,
@@ -19,7 +20,8 @@ public record ClusterSecret(
     Optional<String> tlsServerName,
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,
-    GatewayHeaders headers) {
+    GatewayHeaders headers,
+    List<String> ignoredKeys) {
 
   /**
    * Reads a secret. Use the result only if {@code problems} is empty. No problem contains a value
@@ -30,6 +32,15 @@ public record ClusterSecret(
    */
   public static ClusterSecret read(String json, UnaryOperator<String> naming, Problems problems) {
     return ClusterSecretReader.read(json, naming, problems);
+  }
+
+  /** Returns a warning if the secret has extra keys. */
+  public Optional<String> warning() {
+    return ignoredKeys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Ignoring unknown keys in the AWS secret: %s. To clear this warning, remove them, or store them as tags of the secret."
+                .formatted(Problems.firstOf(ignoredKeys, ", ")));
   }
 
   /** Returns the settings for a client of the nodes at {@code addresses}. */

@@ -1,9 +1,12 @@
 package vaultsnapshot.core.config;
 
+import static vaultsnapshot.core.config.SecretKeyNames.letters;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Problems;
@@ -30,9 +32,6 @@ final class ClusterSecretReader {
   private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
 
   private static final Set<String> LISTS = Set.of(letters("allowed_hosts"), letters("ca_cert"));
-
-  /** Messages hide any other key, because it may be a secret value in the wrong place. */
-  private static final Pattern SHOWABLE_KEY = Pattern.compile("[A-Za-z_ -]{1,20}");
 
   /**
    * The values by the letters of their keys, because people also write {@code roleId} or {@code
@@ -85,7 +84,7 @@ final class ClusterSecretReader {
         || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
       return;
     }
-    if (json.has(key) && !json.get(key).equals(value)) {
+    if (SecretKeyNames.isKnown(member.getKey()) && json.has(key) && !json.get(key).equals(value)) {
       problems.add(show(member.getKey()), "is there twice, with different values. Remove one");
     }
     json.add(key, value);
@@ -93,29 +92,56 @@ final class ClusterSecretReader {
   }
 
   private String show(String key) {
-    return SHOWABLE_KEY.matcher(key).matches() ? naming.apply(key) : "(hidden)";
+    return SecretKeyNames.isSafeToLog(key) ? naming.apply(key) : "(hidden)";
   }
 
   private boolean has(String key) {
     return json.has(letters(key));
   }
 
-  private static String letters(String key) {
-    return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
-  }
-
   private ClusterSecret secret() {
     String method =
         text("method").map(name -> name.toLowerCase(Locale.ROOT)).orElseGet(this::inferMethod);
     ClusterSecret secret = connection(login(method));
-    List<String> unusable = unused.values().stream().map(this::show).toList();
-    if (!unusable.isEmpty()) {
-      problems.add(
-          "The login method " + method,
-          "doesn't use %s. It uses %s. Other methods need role_id, username, client_cert, jwt or token"
-              .formatted(Problems.firstOf(unusable, ", "), String.join(", ", usedKeys)));
+    List<String> unknown = new ArrayList<>();
+    for (String key : unused.values()) {
+      findMistake(key, method)
+          .ifPresentOrElse(
+              mistake -> problems.add(show(key), mistake), () -> unknown.add(show(key)));
+    }
+    if (!unknown.isEmpty()) {
+      requireCompleteLogin(secret.login(), Problems.firstOf(unknown, ", "));
     }
     return secret;
+  }
+
+  private Optional<String> findMistake(String extraKey, String method) {
+    if (SecretKeyNames.isKnown(extraKey)) {
+      return Optional.of(
+          "isn't used by the %s auth method, which reads %s. Remove the key, or set method"
+              .formatted(method, String.join(", ", usedKeys)));
+    }
+    return SecretKeyNames.similarTo(extraKey)
+        .filter(known -> !has(known))
+        .findFirst()
+        .map(known ->
+            "looks like a misspelling of "
+                + naming.apply(known)
+                + ". Correct, rename or remove it");
+  }
+
+  /** Rejects unknown keys if one of them could hold the credential that the login lacks. */
+  private void requireCompleteLogin(Login login, String unknownKeys) {
+    String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
+    if (login instanceof Login.AppRole && !has("secret_id")) {
+      problems.add(naming.apply("secret_id"), problem + "Add secret_id, or remove those keys");
+    } else if (login instanceof Login.Aws
+        && Stream.of("method", "server_id", "sts_region").noneMatch(this::has)) {
+      problems.add(
+          naming.apply("method"),
+          problem
+              + "For IAM authentication, set method to aws. Other auth methods need role_id, username, client_cert, jwt or token");
+    }
   }
 
   private ClusterSecret connection(Login login) {
@@ -131,7 +157,9 @@ final class ClusterSecretReader {
         clientCertificate(login instanceof Login.Cert),
         text("headers")
             .map(headers -> GatewayHeaders.read(naming.apply("headers"), headers, problems))
-            .orElse(GatewayHeaders.NONE));
+            .orElse(GatewayHeaders.NONE),
+        // Must come last: the arguments above mark their keys as used.
+        unused.values().stream().map(this::show).toList());
   }
 
   private Optional<ClientCertificate> clientCertificate(boolean required) {

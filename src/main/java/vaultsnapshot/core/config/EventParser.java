@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.joda.time.DateTime;
 import vaultsnapshot.core.errors.Problems;
 import vaultsnapshot.core.text.Json;
@@ -15,9 +16,11 @@ import vaultsnapshot.core.text.Json;
  * so this class moves or refuses them first.
  *
  * @param detailKeys the keys that may also stand outside of {@code detail}
+ * @param acceptsPipelines whether custom sources, Step Functions and Terraform may send the event
  * @param advice how to run the function without an event's keys
  */
-record EventParser(Set<String> detailKeys, String advice, Problems problems) {
+record EventParser(
+    Set<String> detailKeys, boolean acceptsPipelines, String advice, Problems problems) {
   /** The keys of all events from EventBridge. */
   private static final Set<String> ENVELOPE =
       Set.of(
@@ -35,15 +38,46 @@ record EventParser(Set<String> detailKeys, String advice, Problems problems) {
   /** The keys of the console's default test event. */
   private static final String TEST_KEY = "key[1-3]";
 
+  /** Step Functions' default input has a Comment, and Terraform's aws_lambda_invocation adds tf. */
+  private static final Set<String> PIPELINE_KEYS = Set.of("Comment", "tf");
+
+  private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
+
+  /** A notification from S3 or a Lambda destination would let each backup start the next one. */
+  private static final Pattern AWS_SOURCE = Pattern.compile("(?is)lambda|aws[.:].*");
+
+  record Parsed(ScheduledEvent event, boolean fromPipeline) {}
+
   /** Parses an event. Use the result only if there are no problems. */
-  ScheduledEvent parse(String text) {
+  Parsed parse(String text) {
     JsonObject json = object("The event", text);
     ScheduledEvent event = new ScheduledEvent();
     event.setDetail(Json.map(detail(json).toString()));
-    Optional<String> source = Json.text(json, "source");
-    source.ifPresentOrElse(event::setSource, () -> checkKeys(json.keySet()));
+    boolean fromPipeline = checkSender(json);
     Optional.ofNullable(json.get("time")).flatMap(this::time).ifPresent(event::setTime);
-    return event;
+    return new Parsed(event, fromPipeline);
+  }
+
+  /**
+   * Rejects senders that may not trigger the function. Returns whether the sender is a pipeline.
+   */
+  private boolean checkSender(JsonObject event) {
+    Optional<String> source = Json.text(event, "source");
+    if (source.filter(SCHEDULES::contains).isPresent()) {
+      return false;
+    }
+    if (source.isPresent()
+        && (!acceptsPipelines
+            || source.get().isBlank()
+            || AWS_SOURCE.matcher(source.get().strip()).matches())) {
+      problems.add(
+          "source",
+          "is '%s', which may not trigger this function. Remove the trigger that sends this event. %s"
+              .formatted(source.get(), advice));
+      return false;
+    }
+    checkKeys(event.keySet());
+    return source.isPresent() || PIPELINE_KEYS.stream().anyMatch(event::has);
   }
 
   private JsonObject detail(JsonObject event) {
@@ -76,6 +110,7 @@ record EventParser(Set<String> detailKeys, String advice, Problems problems) {
         keys.stream()
             .filter(key -> !ENVELOPE.contains(key) && !detailKeys.contains(key))
             .filter(key -> !key.matches(TEST_KEY))
+            .filter(key -> !(acceptsPipelines && PIPELINE_KEYS.contains(key)))
             .toList();
     if (!unknown.isEmpty()) {
       problems.add(

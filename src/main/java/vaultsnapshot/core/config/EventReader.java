@@ -22,8 +22,6 @@ public final class EventReader {
   /** An early version only backed up a rebuilt cluster with this key. */
   private static final String FORMER_KEY = "acceptRebuild";
 
-  private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
-
   /** The clocks of EventBridge and of this machine may differ. */
   public static final Duration FUTURE_TOLERANCE = Duration.ofMinutes(5);
 
@@ -34,36 +32,45 @@ public final class EventReader {
   public static final Duration MAX_DELAY = Duration.ofDays(1);
 
   private final ScheduledEvent event;
+  private final boolean fromPipeline;
   private final Map<String, Object> detail;
   private final Problems problems;
 
-  private EventReader(String event, String advice, Problems problems, String... keys) {
-    Set<String> known = new TreeSet<>(Set.of(keys));
-    this.event = new EventParser(known, advice, problems).parse(event);
+  private EventReader(String event, EventParser parser) {
+    EventParser.Parsed parsed = parser.parse(event);
+    this.event = parsed.event();
+    this.fromPipeline = parsed.fromPipeline();
     this.detail = this.event.getDetail();
-    this.problems = problems;
-    checkSource(advice);
-    checkKeys(known);
+    this.problems = parser.problems();
+    checkKeys(new TreeSet<>(parser.detailKeys()));
   }
 
   /**
    * Reads an event of the snapshot function.
    *
-   * <p>An event with a time and no label is a scheduled backup. An event with neither is a manual
-   * backup. Without a time, or with one of more than a day ago, the snapshot is named after the
-   * current time.
+   * <p>An event with a time and no label is a scheduled backup, unless a pipeline sent it. Any
+   * other event is a manual backup. Without a time, or with one of more than a day ago, the
+   * snapshot is named after the current time.
    *
    * @param requestId Lambda's id of the invocation
    */
   public static BackupRequest readBackupRequest(
       String event, String requestId, Instant now, Problems problems) {
-    return new EventReader(event, "To back up now, send {}", problems, LABEL, ACTION)
-        .backupRequest(requestId, now);
+    EventParser parser =
+        new EventParser(
+            Set.of(LABEL, ACTION),
+            /* acceptsPipelines= */ true,
+            "To back up now, send {}",
+            problems);
+    return new EventReader(event, parser).backupRequest(requestId, now);
   }
 
   /** Reads an event of the audit function. */
   public static AuditAction readAuditAction(String event, Problems problems) {
-    EventReader reader = new EventReader(event, "To audit now, send {}", problems, ACTION);
+    EventParser parser =
+        new EventParser(
+            Set.of(ACTION), /* acceptsPipelines= */ false, "To audit now, send {}", problems);
+    EventReader reader = new EventReader(event, parser);
     return reader.action("audit", "age").equals("age") ? AuditAction.AGE : AuditAction.AUDIT;
   }
 
@@ -75,7 +82,8 @@ public final class EventReader {
     }
     Optional<Instant> time = time(now);
     Optional<String> label = label();
-    boolean needsLabel = action == Action.BACKUP && time.isEmpty() && label.isEmpty();
+    boolean needsLabel =
+        action == Action.BACKUP && (time.isEmpty() || fromPipeline) && label.isEmpty();
     Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_DELAY)));
     return new BackupRequest(
         action,
@@ -83,20 +91,6 @@ public final class EventReader {
         oldTime,
         needsLabel ? Optional.of(BackupRequest.MANUAL_LABEL) : label,
         requestId);
-  }
-
-  /**
-   * Refuses events from other services. If a notification of the bucket triggered the function,
-   * each backup would start the next one.
-   */
-  private void checkSource(String advice) {
-    String source = event.getSource();
-    if (source != null && !SCHEDULES.contains(source)) {
-      problems.add(
-          "source",
-          "is '%s', but only schedules may trigger this function. Remove the trigger that sends this event. %s"
-              .formatted(source, advice));
-    }
   }
 
   private void checkKeys(Set<String> known) {
@@ -133,15 +127,15 @@ public final class EventReader {
   }
 
   private Optional<String> label() {
-    Optional<Object> label = value(LABEL);
-    label
-        .filter(given -> !(given instanceof String text && StorageSettings.isValidLabel(text)))
-        .ifPresent(given ->
-            problems.add(
-                "detail.label",
-                "is '%s'. Use a string of 1 to 63 characters a-z, 0-9 and -, without - at the start"
-                    .formatted(given)));
-    return label.map(Object::toString);
+    Optional<Object> given = value(LABEL);
+    Optional<String> label =
+        given.filter(String.class::isInstance).map(Object::toString).flatMap(Labels::normalise);
+    if (given.isPresent() && label.isEmpty()) {
+      problems.add(
+          "detail.label",
+          "is '%s'. %s, and must be a JSON string".formatted(given.get(), Labels.ADVICE));
+    }
+    return label;
   }
 
   private Optional<Object> value(String key) {

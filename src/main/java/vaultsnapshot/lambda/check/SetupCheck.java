@@ -93,6 +93,7 @@ public final class SetupCheck {
             found ->
                 "The AWS secret is valid. Its login method is " + found.login().method() + ".");
     if (secret.isPresent()) {
+      secret.get().warning().ifPresent(warning -> add("secret: keys", WARNING, warning));
       try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
         checkVault(run, vault, secret.get());
       }

@@ -435,6 +435,14 @@ final class BackupTest {
     assertThat(backup.revocations()).isEqualTo(2);
   }
 
+  @Test
+  void extraKeyInTheSecretIsLoggedButDoesNotStopTheBackup() throws Exception {
+    backup.secret().addProperty("secret_id_accessor", "canary");
+    Receipt receipt = backup.run(BackupFixture.scheduled("2026-11-22T02:00:00Z"));
+    assertThat(backup.bucket().keys()).contains(receipt.object().key());
+    assertThat(backup.log()).containsPattern("WARN.*secret_id_accessor").doesNotContain("canary");
+  }
+
   private void assertNothingIsLeft() throws IOException {
     assertThat(bucket.keys()).isEmpty();
     assertThat(bucket.unfinishedUploads()).isZero();

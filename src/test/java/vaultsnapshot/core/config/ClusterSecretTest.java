@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import okhttp3.tls.HeldCertificate;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.servers.LocalCa;
 
 final class ClusterSecretTest {
@@ -108,7 +110,7 @@ final class ClusterSecretTest {
     read(
         IntStream.range(0, 5_000)
             .mapToObj("'key%d':'x'"::formatted)
-            .collect(Collectors.joining(",", "{'token':'t',", "}")));
+            .collect(Collectors.joining(",", "{'role_id':'r',", "}")));
     assertThat(problems.found())
         .singleElement()
         .asString()
@@ -122,11 +124,14 @@ final class ClusterSecretTest {
       value = {
         "canary | The AWS secret isn't a JSON object",
         "{'role_id':'canary','token':{}} | token must be a text",
-        "{'token':'','secret_id':'canary'} | The login method aws doesn't use secret_id. It uses",
-        "{'username':'canary'} | password is missing. The login method userpass needs it",
-        "{'token':'a canary'} | token must be a token without blanks",
-        "{'token':'t','passwort':'canary'} | The login method token doesn't use passwort. It uses allowed_hosts, ca_cert",
-        "{'token':'t','a.canary':'x'} | The login method token doesn't use (hidden)",
+        "{'token':'','secret_id':'canary'} | secret_id isn't used by the aws auth method",
+        "{'token':'t','role':'canary'} | role isn't used by the token auth method",
+        "{'token':'t','passwort':'canary'} | passwort looks like a misspelling of password",
+        "{'token':'t','ca_cret':'canary'} | ca_cret looks like a misspelling of ca_cert",
+        "{'role_id':'r','secret_id_accessor':'canary'} | secret_id is missing, and",
+        "{'role_id':'r','canary':'x'} | secret_id is missing, and",
+        "{'vault_login':'canary'} | method is missing, and",
+        "{'role':'r','oidc_token':'canary'} | method is missing, and",
         "{'token':'canary','VAULT_TOKEN':'canary2'} | VAULT_TOKEN is there twice",
         "{'method':'canary'} | method must be token, approle",
         "{'token':'t','ca_cert':'canary'} | ca_cert contains no certificate",
@@ -144,11 +149,48 @@ final class ClusterSecretTest {
 
   @Test
   void allProblemsAreReportedTogether() {
-    read("{'method':'cert','ca_cert':'x','other':'x'}");
+    read("{'method':'cert','ca_cert':'x','jwt':'x'}");
     assertThat(problems.found())
         .extracting(problem -> problem.replaceFirst(" .*", ""))
         .containsExactlyInAnyOrderElementsOf(
-            List.of("client_cert", "client_key", "ca_cert", "The"));
+            List.of("client_cert", "client_key", "ca_cert", "jwt"));
+  }
+
+  @Test
+  void randomMisspellingsAreRejectedAndRandomKeysAreHidden() {
+    Random random = Seed.random();
+    for (int run = 1; run <= 100; run++) {
+      StringBuilder typo = new StringBuilder("tlsservername");
+      for (int edit = 0; edit < 2; edit++) {
+        int at = random.nextInt(typo.length());
+        switch (random.nextInt(3)) {
+          case 0 -> typo.insert(at, 'x');
+          case 1 -> typo.setCharAt(at, 'x');
+          default -> typo.deleteCharAt(at);
+        }
+      }
+      assertThat(SecretKeyNames.similarTo(typo.toString())).contains("tls_server_name");
+      String password =
+          random.ints(12, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
+      assertThat(read("{'token':'t','" + password + "':'x'}").ignoredKeys())
+          .containsExactly("(hidden)");
+    }
+    assertThat(SecretKeyNames.similarTo("xxx_server_name")).isEmpty();
+    assertThat(problems.found()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'role_id':'r','secret_id':'1','secret_id_accessor':'a','secret_id_ttl':0}",
+        "{'role_id':'r','secret_id':'1','secret_id2':'a'}",
+        "{'token':'t','rotated_at':1,'rotatedAt':2,'metadata':{'by':['job']}}",
+        "{'method':'aws','rotated_at':1}",
+        "{'role':'r','sts_region':'eu-west-1','rotated_at':1}"
+      })
+  void extraKeysAreTolerated(String json) {
+    read(json);
+    assertThat(problems.found()).isEmpty();
   }
 
   private Login login(String json) {

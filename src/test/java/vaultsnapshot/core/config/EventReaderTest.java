@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.BackupRequest.Action;
 import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.support.Seed;
 
 final class EventReaderTest {
   private static final Instant NOW = Instant.parse("2026-11-23T02:00:41Z");
@@ -112,11 +114,16 @@ final class EventReaderTest {
         "{'detail':[]}|detail isn't a JSON object. To back up now, send {}",
         "{'time':'noon'}|time is 'noon'. Use a time such as 2026-11-23T02:00:00Z",
         "{'detail':{'lable':'a'}}|detail has unknown keys: lable. Use only action, label",
-        "{'detail':{'label':7}}|detail.label is '7'. Use a string of 1 to 63",
+        "{'detail':{'label':7}}|detail.label is '7'. Use 1 to 63",
         "{'detail':{'label':'Not A Label'}}|detail.label is 'Not A Label'",
         "{'detail':{'action':'audit'}}|detail.action is 'audit'. Use \"backup\" or \"check\"",
         "{'detail':{'action':'check','label':'a'}}|detail.action is \"check\", which allows no other fields",
-        "{'source':'aws.s3','detail-type':'Object Created'}|source is 'aws.s3', but only schedules",
+        "{'source':'aws.s3','detail-type':'Object Created'}|source is 'aws.s3', which may not",
+        "{'source':'aws.s3','Comment':'a','tf':{}}|source is 'aws.s3', which may not",
+        "{'source':'lambda'}|source is 'lambda', which may not",
+        "{'source':'mycompany.deploy','Records':[]}|The event has unknown keys: Records",
+        "{'source':'mycompany.deploy','detail':{'bucket':'a'}}|detail has unknown keys: bucket",
+        "{'label':'hvs.AbCdEfGhIjKlMnOpQrStUvWx'}|detail.label is",
         "{'time':'2026-11-23T02:10:00Z'}|time is 2026-11-23T02:10:00Z, which is in the future",
       })
   void invalidEventIsRefused(String event, String problem) {
@@ -135,6 +142,59 @@ final class EventReaderTest {
         .containsExactly(
             "detail has unknown keys: label. Use only action",
             "detail.action is 'repair'. Use \"audit\" or \"age\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'source':'mycompany.deploy'",
+        "'Comment':'Insert your JSON here'",
+        "'tf':{'action':'create','prev_input':null}"
+      })
+  void pipelineGetsAManualSnapshot(String member) {
+    assertThat(read("{" + member + "}").label()).contains("by-hand");
+    assertThat(read("{'time':'2026-11-23T02:00:00Z'," + member + "}").label()).contains("by-hand");
+    assertThat(read("{'label':'deploy'," + member + "}").label()).contains("deploy");
+    assertThat(problems.found()).isEmpty();
+
+    readAuditAction("{" + member + "}");
+    assertThat(problems.found()).hasSize(1);
+  }
+
+  @Test
+  void scheduleWithACommentStaysScheduled() {
+    assertThat(read("{'source':'aws.events','time':'2026-11-23T02:00:00Z','Comment':'a'}").label())
+        .isEmpty();
+    assertThat(problems.found()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "before-2.0.1, before-2-0-1",
+    "OPS-123, ops-123",
+    "pre_upgrade, pre-upgrade",
+    "a--, a--"
+  })
+  void labelIsNormalised(String given, String stored) {
+    assertThat(read("{'label':'" + given + "'}").label()).contains(stored);
+    assertThat(problems.found()).isEmpty();
+  }
+
+  @Test
+  void everyAcceptedLabelFitsAnObjectName() {
+    Random random = Seed.random();
+    String alphabet = "aZ09-._".repeat(20) + "/ İ";
+    for (int run = 0; run < 300; run++) {
+      StringBuilder label = new StringBuilder();
+      random
+          .ints(random.nextInt(70), 0, alphabet.length())
+          .forEach(i -> label.append(alphabet.charAt(i)));
+      int rejected = problems.found().size();
+      BackupRequest request = read("{'label':'" + label + "'}");
+      if (problems.found().size() == rejected) {
+        assertThat(request.label().orElseThrow()).matches(StorageSettings::isValidLabel);
+      }
+    }
   }
 
   private BackupRequest read(String event) {

@@ -43,6 +43,7 @@ public final class SecretFuzz {
     if (problems.found().isEmpty()) {
       check(secret.login());
     }
+    secret.warning().ifPresent(warning -> KnownSecret.requireNotIn(warning, "a warning"));
     for (String problem : problems.found()) {
       KnownSecret.requireNotIn(problem, "a problem");
       Property.holds(problem.length() < MAX_PROBLEM_LENGTH, "a problem is short: " + problem);

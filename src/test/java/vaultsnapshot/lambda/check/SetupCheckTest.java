@@ -304,6 +304,21 @@ final class SetupCheckTest {
     assertThat(finding(checks, "bucket: overwriting")).contains("ignores If-None-Match");
   }
 
+  @Test
+  void extraKeyInTheSecretIsAWarning() throws Exception {
+    backup.secret().addProperty("rotated_at", "canary");
+    backup.secret().addProperty("canary", "x");
+    SetupReport checks = check();
+    assertThat(checks.passed()).isTrue();
+    assertThat(checks.checks())
+        .filteredOn(check -> check.name().equals("secret: keys"))
+        .extracting(SetupReport.Check::result)
+        .containsExactly(SetupReport.Result.WARNING);
+    assertThat(finding(checks, "secret: keys"))
+        .contains("rotated_at", "(hidden)")
+        .doesNotContain("canary");
+  }
+
   private void grantForSnapshots(String capability) {
     String answer = "{\"sys/storage/raft/snapshot\":[\"%s\"],\"capabilities\":[\"%s\"]}";
     vault.answer(CAPABILITIES, json(200, answer.formatted(capability, capability)));

@@ -27,6 +27,9 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   /** Tokens of Vault and OpenBao, also with the ID of a namespace. */
   private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
 
+  private static final String LOCKOUT =
+      "The role or user may be locked out: by default, five failed logins block even correct credentials for 15 minutes. If 'vault read sys/locked-users' lists it, wait, or run 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
+
   /**
    * Logs in and returns the token. A {@link Login.Token} is only checked.
    *
@@ -41,11 +44,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     VaultResponse response = sender.send(address, attempt.request());
     if (response.status() != 200) {
       boolean refused = response.status() < 500 && response.status() != 429;
-      throw refused
-          ? response.failure(
-              "Check %s. If the auth method has another path, set mount in the AWS secret"
-                  .formatted(attempt.check()))
-          : response.failure();
+      throw refused ? response.failure(advice(login, attempt, response)) : response.failure();
     }
     JsonObject auth =
         response
@@ -59,6 +58,23 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
               .formatted(VaultOperation.LOGIN.at(response.address())));
     }
     return new VaultToken(new Secret(token), kind(auth));
+  }
+
+  private static String advice(Login login, Attempt attempt, VaultResponse response) {
+    // Vault reports a failed connection to STS with status 400, like a rejected identity.
+    if (login instanceof Login.Aws && response.body().contains("error making request")) {
+      return "Vault couldn't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/login.md";
+    }
+    String check =
+        attempt.check() + ". If the auth method has another path, set mount in the AWS secret";
+    boolean canBeLocked =
+        login instanceof Login.AppRole
+            || login instanceof Login.Userpass
+            || login instanceof Login.Ldap;
+    // A lockout is a bare "permission denied", which Vault also returns for an unknown mount.
+    return canBeLocked && response.status() == 403
+        ? LOCKOUT + " Otherwise, check " + check
+        : "Check " + check;
   }
 
   private static VaultToken.Kind kind(JsonObject auth) {
@@ -131,7 +147,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String checkRegion(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
-            "Vault must use the STS endpoint of sts_region: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+            "Vault must use the STS endpoint of sts_region, which affects every client of this mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
         .orElse("In the Regions of China and GovCloud, sts_region is required");

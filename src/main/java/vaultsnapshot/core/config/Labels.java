@@ -1,0 +1,21 @@
+package vaultsnapshot.core.config;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Converts the label that a user gives a manual snapshot to its form in object names. */
+public final class Labels {
+  public static final String ADVICE =
+      "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. It must not look like a token";
+
+  private static final Pattern TOKEN = Pattern.compile("\\b(hv)?[sbr]\\.[\\w-]{24}");
+
+  private Labels() {}
+
+  /** Returns the normalised label, or nothing if {@code given} can't be used. */
+  public static Optional<String> normalise(String given) {
+    return Optional.of(given.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"))
+        .filter(label -> StorageSettings.isValidLabel(label) && !TOKEN.matcher(given).find());
+  }
+}

@@ -1,0 +1,173 @@
+package vaultsnapshot.core.vault.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.SecretStore;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.docs.Shell;
+import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.support.servers.LocalAws;
+import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
+import vaultsnapshot.support.servers.WorkFolder;
+
+/** Follows docs/login.md from AppRole to IAM authentication, with a real Vault and an STS stub. */
+@Tag("vault")
+final class AwsIamLoginIT {
+  private static final String SECRET_KEY = "secret-key";
+  private static final String ROLE = "arn:aws:iam::123456789012:role/function";
+  private static final String SESSION = "arn:aws:sts::123456789012:assumed-role/function/run";
+
+  @AutoClose private static WorkFolder folder;
+  @AutoClose private static LocalCluster cluster;
+  private static String globalSts;
+  private static Login oldLogin;
+  private static Login newLogin;
+
+  @BeforeAll
+  static void switchToIam() throws Exception {
+    folder = WorkFolder.temporary("iam");
+    cluster = LocalCluster.start(Product.VAULT, 1);
+    globalSts = startSts("us-east-1");
+    BaoSetup setup = new BaoSetup(cluster.admin());
+    setup.snapshotPolicy();
+    setup.enableAuth("approle", "approle");
+    BaoSetup.AppRole role =
+        setup.appRole("approle", "snapshot", List.of(BaoSetup.SNAPSHOT_POLICY), Map.of());
+    LocalAws aws = LocalAws.shared();
+    SecretStore store = new SecretStore(aws.secretsManager(), "iam-" + UUID.randomUUID());
+    String content = Json.of("role_id", role.roleId(), "secret_id", role.secretId()).toString();
+    store.client().createSecret(secret -> secret.name(store.secretId()).secretString(content));
+    oldLogin = store.read(deadline()).login();
+
+    Map<String, String> variables = new HashMap<>(aws.environment());
+    variables.put("STACK", store.secretId());
+    variables.put("VAULT_ADDR", cluster.vaultAddress());
+    variables.put("VAULT_TOKEN", cluster.keys().rootToken());
+    variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
+    String commands = Page.read("docs/login.md").section("Log in with AWS IAM").commands();
+    Shell.BASH.type(
+        Shell.awsCli(aws)
+            + "vault() { '%s' \"$@\"; }\n".formatted(Product.VAULT.program())
+            + commands.replace("FUNCTION_ROLE_ARN", ROLE),
+        folder.path(),
+        variables);
+    newLogin = store.read(deadline()).login();
+  }
+
+  @BeforeEach
+  void useGlobalSts() {
+    configure(globalSts, "us-east-1", "");
+  }
+
+  @Test
+  void newCredentialsMayReadSnapshots() throws Exception {
+    assertThat(newLogin).isInstanceOf(Login.Aws.class);
+    assertThat(capabilities(newLogin, SECRET_KEY)).containsExactly("read");
+  }
+
+  @Test
+  void oldSecretIdIsDestroyed() {
+    assertThatThrownBy(() -> capabilities(oldLogin, SECRET_KEY))
+        .hasMessageContaining("invalid role or secret ID");
+  }
+
+  @Test
+  void regionAndServerIdAreSigned() throws Exception {
+    configure(startSts("eu-west-1"), "eu-west-1", "vault.example.com");
+    Login regional =
+        new Login.Aws(
+            "aws-snapshot",
+            Optional.of("snapshot"),
+            Optional.of("vault.example.com"),
+            Optional.of("eu-west-1"));
+    assertThat(capabilities(regional, SECRET_KEY)).containsExactly("read");
+  }
+
+  @Test
+  void wrongSignatureIsRejected() {
+    assertThatThrownBy(() -> capabilities(newLogin, "another-key"))
+        .hasMessageContaining("SignatureDoesNotMatch")
+        .hasMessageNotContaining("couldn't reach");
+  }
+
+  @Test
+  void unreachableStsIsNotBlamedOnTheArn() throws Exception {
+    try (RefusingPort closed = new RefusingPort()) {
+      configure(closed.address().toString(), "us-east-1", "");
+      assertThatThrownBy(() -> capabilities(newLogin, SECRET_KEY))
+          .hasMessageContaining("Vault couldn't reach AWS STS")
+          .hasMessageNotContaining("bound_iam_principal_arn");
+    }
+  }
+
+  private static List<String> capabilities(Login login, String secretKey) throws Exception {
+    AwsSessionCredentials credentials =
+        AwsSessionCredentials.create("test", secretKey, "session+token/of=role");
+    try (VaultClient vault =
+        new VaultClient(
+            TestVaultClient.settings(List.of(cluster.ca().certificate()), cluster.addresses()),
+            aws -> AwsIamLoginRequest.body(aws, credentials, Instant.now()),
+            deadline())) {
+      VaultSession session = vault.login(vault.findActiveNode(), login);
+      List<String> capabilities = session.capabilities("sys/storage/raft/snapshot");
+      assertThat(session.end()).isInstanceOf(RevocationResult.Revoked.class);
+      return capabilities;
+    }
+  }
+
+  private static void configure(String endpoint, String region, String serverId) {
+    cluster
+        .admin()
+        .post(
+            "auth/aws-snapshot/config/client",
+            Json.of(
+                "sts_endpoint",
+                endpoint,
+                "sts_region",
+                region,
+                "iam_server_id_header_value",
+                serverId,
+                "max_retries",
+                0));
+  }
+
+  private static String startSts(String region) throws IOException {
+    Path script = InstalledTools.projectFolder().resolve("src/test/python/sts_stub.py");
+    Process stub =
+        folder.start(
+            new ProcessBuilder(
+                InstalledTools.localstackPython().toString(),
+                script.toString(),
+                SECRET_KEY,
+                region,
+                SESSION));
+    return "http://127.0.0.1:" + Integer.parseInt(stub.inputReader().readLine());
+  }
+
+  private static Instant deadline() {
+    return Instant.now().plusSeconds(60);
+  }
+}

@@ -1,0 +1,65 @@
+package vaultsnapshot.lambda;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.config.Login;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.TestVaultClient;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.login.RevocationResult;
+import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.servers.BaoSetup;
+import vaultsnapshot.support.servers.LocalCluster;
+
+@Tag("both-products")
+final class LockoutIT {
+  @Test
+  void errorExplainsHowToUnlockTheAppRole() throws Exception {
+    PreparedCluster prepared = PreparedCluster.shared();
+    LocalCluster cluster = prepared.openBao();
+    prepared.setup().enableAuth("approle", "locked");
+    BaoSetup.AppRole role =
+        prepared.setup().appRole("locked", "backup", PreparedCluster.POLICIES, Map.of());
+    Login wrong = new Login.AppRole("locked", role.roleId(), Optional.of(new Secret("wrong")));
+    Login correct =
+        new Login.AppRole("locked", role.roleId(), Optional.of(new Secret(role.secretId())));
+    try (TestVaultClient vault =
+        new TestVaultClient(
+            TestVaultClient.settings(List.of(cluster.ca().certificate()), cluster.addresses()))) {
+      ActiveNode node = vault.findActiveNode();
+      for (int attempt = 0; attempt < 5; attempt++) {
+        assertThatThrownBy(() -> vault.login(node, wrong))
+            .hasMessageContaining("Replace the login");
+      }
+      String unlock = Page.read("docs/login.md").command("vault write -f sys/locked-users");
+
+      assertThatThrownBy(() -> vault.login(node, correct))
+          .hasMessageContainingAll("locked out", unlock);
+
+      JsonObject namespace =
+          Json.objects(cluster.admin().get("sys/locked-users").data(), "by_namespace").getFirst();
+      JsonObject mount =
+          Json.objects(namespace, "mount_accessors").stream()
+              .filter(each -> Json.texts(each, "alias_identifiers").contains(role.roleId()))
+              .findFirst()
+              .orElseThrow();
+      cluster
+          .admin()
+          .post(
+              unlock
+                  .replace("vault write -f ", "")
+                  .replace("MOUNT_ACCESSOR", mount.get("mount_accessor").getAsString())
+                  .replace("ALIAS_IDENTIFIER", role.roleId()));
+      assertThat(vault.revoke(node, vault.login(node, correct)))
+          .isInstanceOf(RevocationResult.Revoked.class);
+    }
+  }
+}
