@@ -72,7 +72,7 @@ class FreshCloneTest(unittest.TestCase):
             self.assertEqual(exit_code, result.returncode)
 
     def test_sam_validates_the_template(self) -> None:
-        for name in ("template.yaml", "samconfig.toml"):
+        for name in ("template.yaml", "src/test/resources/samconfig.toml"):
             shutil.copy(ROOT / name, self.folder)
         result = self.call(str(INSTALL_FOLDER / "linters/bin/python"), "-m", "samcli", "validate", "--lint",
                            SAM_CLI_TELEMETRY="0")

@@ -6,7 +6,6 @@ import os
 import pathlib
 import re
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -16,6 +15,7 @@ from unittest import mock
 
 sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
+SAMCONFIG = ROOT / "src/test/resources/samconfig.toml"
 sys.path.insert(0, str(ROOT / "tools"))
 
 from local import INSTALL_FOLDER, console, docker, jdk, pinned_jdk, pinned_libraries, program  # noqa: E402
@@ -49,21 +49,6 @@ class ScriptsTest(unittest.TestCase):
         self.assertRegex(result.stdout, r"^\S+ \d+\.\d+\.\d+\n$")
         self.assertIn(warning, result.stderr)
         self.assertIn("Using the old jar", result.stderr)
-
-    def test_sam_deploys_nothing_without_a_build(self):
-        for file in ("template.yaml", "samconfig.toml"):
-            shutil.copy2(ROOT / file, self.folder)
-        # The test holds this port, so that no server can listen there.
-        port = socket.socket()
-        self.addCleanup(port.close)
-        port.bind(("127.0.0.1", 0))
-        nowhere = {"AWS_ENDPOINT_URL": f"http://127.0.0.1:{port.getsockname()[1]}", "AWS_ACCESS_KEY_ID": "test",
-                   "AWS_SECRET_ACCESS_KEY": "test", "AWS_DEFAULT_REGION": "eu-central-1", "SAM_CLI_TELEMETRY": "0"}
-        for table in ("default", "staging"):
-            command = [INSTALL_FOLDER / "linters" / "bin" / "python", "-m", "samcli", "deploy", "--config-env", table]
-            deployed = subprocess.run(command, capture_output=True, text=True, env={**os.environ, **nowhere},
-                                      cwd=self.folder)
-            self.assertIn("Template file not found", deployed.stderr)
 
     def test_only_the_command_gets_credentials(self):
         project = self.copy_project()
@@ -217,8 +202,9 @@ class ReleaseTest(unittest.TestCase):
     def test_sam_build_keeps_the_packaged_function(self):
         project = self.folder / "project"
         project.mkdir()
-        for name in ("template.yaml", "samconfig.toml", "function.zip"):
+        for name in ("template.yaml", "function.zip"):
             shutil.copy(self.unpacked / name, project)
+        shutil.copy(SAMCONFIG, project)
         subprocess.run([INSTALL_FOLDER / "linters/bin/python", "-m", "samcli", "build"], cwd=project, check=True,
                        capture_output=True, env={**os.environ, "SAM_CLI_TELEMETRY": "0"})
         built = project / ".aws-sam/build"
@@ -226,7 +212,9 @@ class ReleaseTest(unittest.TestCase):
         self.assertEqual([project / "function.zip"] * 2, [(built / package).resolve() for package in packages])
 
     def test_samconfig_of_a_clone_deploys_without_a_build(self):
-        for name in re.findall('template_file = "(.*)"', (ROOT / "samconfig.toml").read_text()):
+        names = re.findall('(?m)^template = "(.*)"', SAMCONFIG.read_text())
+        self.assertTrue(names)
+        for name in names:
             template = self.unpacked / name
             packages = re.findall("CodeUri: (.*)", template.read_text())
             self.assertEqual([self.unpacked / "function.zip"] * 2, [(template.parent / path).resolve() for path in packages])

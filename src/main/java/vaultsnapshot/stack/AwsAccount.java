@@ -11,6 +11,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.AwsHttpClients;
@@ -49,6 +50,23 @@ public record AwsAccount(String region, Optional<String> profile) {
           "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the Region of the stack and its bucket, or add for example --region eu-central-1");
     }
     return new AwsAccount(region.get(), profile);
+  }
+
+  /** Returns the account ID, or nothing if STS fails: a private network may have no route to it. */
+  Optional<String> findId() throws ExplainedException {
+    try {
+      return Optional.of(
+          call(
+              StsClient.builder(),
+              "sts:GetCallerIdentity",
+              sts -> sts.getCallerIdentity().account()));
+    } catch (ExplainedException failure) {
+      if (failure instanceof InvalidInputException
+          || failure.getCause() instanceof AbortedException) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
   }
 
   /** Returns the options that send the AWS CLI to the same account and Region. */

@@ -1,5 +1,6 @@
 package vaultsnapshot.stack;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -8,6 +9,7 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretResponse;
 import software.amazon.awssdk.services.secretsmanager.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.secretsmanager.model.Tag;
 import vaultsnapshot.core.config.ClusterSecret;
 import vaultsnapshot.core.config.Login;
 import vaultsnapshot.core.config.Pem;
@@ -88,14 +90,23 @@ record LoginSecret(AwsAccount account, String id) {
   }
 
   /** Returns the ARN. AWS refuses this if the secret exists. */
-  String create(Secret content, String cluster) throws ExplainedException {
-    CreateSecretRequest request =
+  String create(Secret content, String cluster, Map<String, String> tags)
+      throws ExplainedException {
+    CreateSecretRequest.Builder request =
         CreateSecretRequest.builder()
             .name(id)
             .description("The login for backups of the Vault cluster " + cluster)
-            .secretString(content.value())
-            .build();
-    return call("CreateSecret", client -> client.createSecret(request)).arn();
+            .secretString(content.value());
+    if (!tags.isEmpty()) {
+      // A policy that requires tags checks this request, so tagging afterwards is too late.
+      request.tags(
+          tags.entrySet().stream()
+              .map(tag -> Tag.builder().key(tag.getKey()).value(tag.getValue()).build())
+              .toList());
+    }
+    String action =
+        tags.isEmpty() ? "CreateSecret" : "CreateSecret with secretsmanager:TagResource";
+    return call(action, client -> client.createSecret(request.build())).arn();
   }
 
   private <T> T call(String action, Function<SecretsManagerClient, T> request)

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import software.amazon.awssdk.arns.Arn;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.Toml.Token;
@@ -22,7 +23,7 @@ public final class SamConfig {
   static final String SECRET = "CredentialsSecretArn";
 
   private static final int MAX_BYTES = 1_000_000;
-  private static final String OVERRIDES = "parameter_overrides";
+  static final String OVERRIDES = "parameter_overrides";
 
   /** SAM reads {@code Name=value} and {@code ParameterKey=Name,ParameterValue=value}. */
   private static final Pattern PARAMETER =
@@ -99,7 +100,24 @@ public final class SamConfig {
 
   /** Returns false if the environment is missing, or still has the example's secret. */
   boolean isUsed() throws InvalidInputException {
-    return !parameters().getOrDefault(SECRET, "").matches("|.*:123456789012:secret:.*-AbCdEf");
+    String secret = parameters().getOrDefault(SECRET, "");
+    // "sam deploy --save-params" drops the parameters that weren't on its command line.
+    return secret.isEmpty()
+        ? isTable(OVERRIDES)
+        : !secret.matches(".*:123456789012:secret:.*-AbCdEf");
+  }
+
+  /** Returns the AWS account of the environment's secret, which needs no credentials to find. */
+  Optional<String> accountId() throws InvalidInputException {
+    return secretArn().flatMap(Arn::accountId);
+  }
+
+  Optional<String> region() throws InvalidInputException {
+    return setting("region").isPresent() ? setting("region") : secretArn().flatMap(Arn::region);
+  }
+
+  private Optional<Arn> secretArn() throws InvalidInputException {
+    return Arn.tryFromString(parameters().getOrDefault(SECRET, ""));
   }
 
   public Optional<String> stackName() {
@@ -115,8 +133,42 @@ public final class SamConfig {
     return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
   }
 
-  private Optional<List<Token>> value(String key) {
-    return toml.value(path("deploy", key)).or(() -> toml.value(path("global", key)));
+  /** Returns the names of all settings that {@code sam deploy} reads. */
+  List<String> settingNames() {
+    return Stream.of("global", "deploy")
+        .flatMap(command -> toml.keys(List.of(environment, command, "parameters")).stream())
+        .distinct()
+        .toList();
+  }
+
+  Optional<List<Token>> value(String key) {
+    return toml.value(path(key));
+  }
+
+  /** Returns a setting's value as it is written in the file. */
+  Optional<String> source(String key) {
+    return value(key).map(toml::source);
+  }
+
+  /** {@code --save-params} writes parameters and tags as tables. */
+  boolean isTable(String key) {
+    return !toml.keys(path(key)).isEmpty();
+  }
+
+  /** Returns the table that provides a setting, and {@code deploy} for a missing setting. */
+  private String commandOf(String key) {
+    return Stream.of("deploy", "global")
+        .filter(command -> toml.keys(List.of(environment, command, "parameters")).contains(key))
+        .findFirst()
+        .orElse("deploy");
+  }
+
+  private List<String> path(String key) {
+    return path(commandOf(key), key);
+  }
+
+  private List<String> parameterPath(String name) {
+    return Stream.concat(path(OVERRIDES).stream(), Stream.of(name)).toList();
   }
 
   private List<String> path(String command, String key) {
@@ -130,10 +182,27 @@ public final class SamConfig {
       PARAMETER
           .matcher(string.text())
           .results()
-          .forEach(found ->
-              all.put(found.group(1), found.group(2).replaceAll("^([\"'])(.*)\\1$", "$2")));
+          .forEach(found -> all.put(found.group(1), unquote(found.group(2))));
+    }
+    for (String name : toml.keys(path(OVERRIDES))) {
+      all.put(name, tableParameter(name));
     }
     return all;
+  }
+
+  private String tableParameter(String name) throws InvalidInputException {
+    List<Token> tokens = toml.value(parameterPath(name)).orElse(List.of());
+    if (tokens.size() != 1 || !name.matches("\\w+")) {
+      throw new InvalidInputException(
+          file.toString(),
+          "the parameter %s of [%s] can't be read. Write it as Name = \"value\"."
+              .formatted(name, environment));
+    }
+    return unquote(tokens.getFirst().text());
+  }
+
+  static String unquote(String text) {
+    return text.replaceAll("^([\"'])(.*)\\1$", "$2");
   }
 
   private List<Token> overrides() throws InvalidInputException {
@@ -157,10 +226,30 @@ public final class SamConfig {
         : with(toml.add(path("global", key), Toml.quote(text)));
   }
 
+  /** Sets a setting of {@code sam deploy} to a value in TOML syntax. */
+  SamConfig withSource(String key, String source) throws InvalidInputException {
+    return with(toml.set(path(key), source));
+  }
+
+  /** Copies a setting from another environment into the corresponding table. */
+  SamConfig withCopyOf(String key, SamConfig other) throws InvalidInputException {
+    return with(toml.set(path(other.commandOf(key), key), other.source(key).orElseThrow()));
+  }
+
+  /** SAM rejects a file without a version. */
+  SamConfig withVersion() throws InvalidInputException {
+    return toml.value(List.of("version")).isPresent()
+        ? this
+        : with(toml.replace(0, 0, "version = 0.1" + toml.lineBreak()));
+  }
+
   /** Sets a parameter, whose value has no blanks and no double quotes. */
   SamConfig withParameter(String name, String value) throws InvalidInputException {
     if (value.equals(parameters().get(name))) {
       return this;
+    }
+    if (isTable(OVERRIDES)) {
+      return with(toml.set(parameterPath(name), Toml.quote(unquote(value))));
     }
     for (Token string : overrides().reversed()) {
       String text = string.text();
@@ -173,7 +262,7 @@ public final class SamConfig {
     }
     return value(OVERRIDES).isPresent()
         ? append(name, value)
-        : withDeployTable().append(name, value);
+        : withSource(OVERRIDES, "[" + toml.lineBreak() + "]").append(name, value);
   }
 
   private SamConfig append(String name, String value) throws InvalidInputException {
@@ -194,21 +283,6 @@ public final class SamConfig {
     String comments = text().substring(before.end(), last.start());
     return with(
         toml.replace(/* start= */ before.end(), /* end= */ last.start(), comma + comments + line));
-  }
-
-  /** A new cluster is deployed like the first one. */
-  private SamConfig withDeployTable() throws InvalidInputException {
-    Toml changed = toml.add(path("deploy", OVERRIDES), "[" + toml.lineBreak() + "]");
-    for (String key : List.of("capabilities", "resolve_s3", "template_file")) {
-      Optional<List<Token>> first = in(DEFAULT).value(key);
-      if (first.isPresent() && value(key).isEmpty()) {
-        changed =
-            changed.add(
-                path("deploy", key),
-                text().substring(first.get().getFirst().start(), first.get().getLast().end()));
-      }
-    }
-    return with(changed);
   }
 
   private SamConfig replace(Token string, String text) throws InvalidInputException {

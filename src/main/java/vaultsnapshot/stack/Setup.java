@@ -40,7 +40,8 @@ public record Setup(VaultSession admin, VaultSettings vault) {
   /** Compares the request with Vault, AWS and the file. Changes nothing. */
   public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
     SamConfig config = request.readConfig();
-    AwsAccount account = AwsAccount.of(config);
+    DeployTarget target = DeployTarget.find(config, request.parameters().keySet());
+    AwsAccount account = target.account();
     Optional<String> secret = findSecret(config, account);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
@@ -68,6 +69,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     if (secret.isEmpty()) {
       missing.add(Part.SECRET);
       LoginSecret.cas(vault);
+      target.tags();
     } else {
       Optional<ClusterSecret> stored = new LoginSecret(account, secret.get()).read();
       if (stored.filter(found -> !(found.login() instanceof Login.AppRole)).isPresent()) {
@@ -91,7 +93,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         new SetupPlan(
             request,
             config,
-            account,
+            target,
             missing,
             secret,
             wanted,
@@ -165,14 +167,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
   }
 
   private static SamConfig edit(SetupPlan plan, String secretArn) throws InvalidInputException {
-    SamConfig config = plan.config();
-    if (!config.isUsed()) {
-      // SAM doesn't read AWS_REGION, so it could deploy far from the secret.
-      config =
-          config
-              .withSetting("stack_name", plan.stack())
-              .withSetting("region", plan.account().region());
-    }
+    SamConfig config = plan.target().config();
     for (Map.Entry<String, String> value : plan.parameters().entrySet()) {
       config = config.withParameter(value.getKey(), value.getValue());
     }
@@ -215,7 +210,10 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       tryLogin(login);
       sent = true;
       return new LoginSecret(plan.account(), plan.stack())
-          .create(LoginSecret.content(login, vault, plan.hasHeaders()), plan.request().cluster());
+          .create(
+              LoginSecret.content(login, vault, plan.hasHeaders()),
+              plan.request().cluster(),
+              plan.target().tags());
     } catch (IOException failure) {
       // Without a clear refusal, AWS may have stored the login. Then the next run needs it.
       if (!sent

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record SetupPlan(
     SetupRequest request,
     SamConfig config,
-    AwsAccount account,
+    DeployTarget target,
     Set<Part> missing,
     Optional<String> secretArn,
     Map<String, String> parameters,
@@ -47,6 +47,15 @@ public record SetupPlan(
     return SetupRequest.stack(config);
   }
 
+  public AwsAccount account() {
+    return target.account();
+  }
+
+  /** Returns whether this run decides which AWS account holds the cluster's credentials. */
+  public boolean choosesAccount() {
+    return secretArn.isEmpty() || parameters.containsKey(SamConfig.SECRET);
+  }
+
   public boolean changesNothing() {
     return missing.isEmpty() && parameters.isEmpty();
   }
@@ -59,7 +68,7 @@ public record SetupPlan(
     return new SetupPlan(
         request,
         config,
-        account,
+        target,
         missing,
         secretArn,
         changed,
@@ -75,7 +84,7 @@ public record SetupPlan(
     return new SetupPlan(
         request,
         config,
-        account,
+        target,
         missing,
         secretArn,
         parameters,

@@ -25,6 +25,13 @@ public record SetupRequest(
     SamConfig first = SamConfig.read(file);
     List<String> own = new ArrayList<>();
     for (SamConfig used : first.used()) {
+      if (used.isTable(SamConfig.OVERRIDES)
+          && !used.parameters().keySet().containsAll(List.of("ClusterName", SamConfig.SECRET))) {
+        throw new InvalidInputException(
+            file.toString(),
+            "[%s] lacks ClusterName or CredentialsSecretArn, so setup can't tell which cluster it backs up. 'sam deploy --save-params' keeps only the parameters on its command line. Add the missing ones: 'vault-snapshot check' shows the deployed values."
+                .formatted(used.environment()));
+      }
       if (cluster.equals(used.parameters().get("ClusterName"))) {
         own.add(used.environment());
       }

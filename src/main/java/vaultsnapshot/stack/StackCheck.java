@@ -83,6 +83,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
     ParameterCheck parameters = new ParameterCheck(stack);
     findings.addAll(parameters.checkSchedule());
     config.ifPresent(file -> findings.addAll(parameters.compareWith(file)));
+    config.ifPresent(file -> findings.addAll(new SamConfigCheck(file).run()));
     StackVersion version = StackVersion.of(stack, Json.text(answer, "toolVersion"));
     if (version.isFirst()) {
       new EarlyStackCheck(stack, pathStyle).run().ifPresent(findings::add);

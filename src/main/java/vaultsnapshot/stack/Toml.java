@@ -159,6 +159,28 @@ final class Toml {
     return Optional.ofNullable(values.get(path));
   }
 
+  /** Returns the keys of a table, including the names of its subtables. */
+  List<String> keys(List<String> table) {
+    return values.keySet().stream()
+        .filter(path -> path.size() > table.size() && path.subList(0, table.size()).equals(table))
+        .map(path -> path.get(table.size()))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns a value exactly as it is written. */
+  String source(List<Token> value) {
+    return text.substring(value.getFirst().start(), value.getLast().end());
+  }
+
+  /** Replaces a key's value, or adds the key. */
+  Toml set(List<String> path, String source) throws InvalidInputException {
+    List<Token> old = values.get(path);
+    return old == null
+        ? add(path, source)
+        : replace(old.getFirst().start(), old.getLast().end(), source);
+  }
+
   Toml replace(int start, int end, String replacement) throws InvalidInputException {
     return new Toml(name, text.substring(0, start) + replacement + text.substring(end));
   }

@@ -87,7 +87,7 @@ final class CommandsTest {
         "setup --cluster-name a --role-name root|--role-name needs",
         "setup --cluster-name a --subnets subnet-1|need each other",
         "check --config-file missing.toml|can't be read",
-        "check --config-env missing|has no stack_name",
+        "check --config-file src/test/resources/samconfig.toml --config-env missing|has no stack_name",
         "check --cluster a --stack-name b|can't be used with",
         "backup --label no/label|--label: got 'no/label'",
         "backup --config-file missing.toml|can't be read",

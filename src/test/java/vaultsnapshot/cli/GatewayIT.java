@@ -41,6 +41,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
+import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.servers.BaoApi;
@@ -238,7 +239,7 @@ final class GatewayIT {
     Path file =
         Files.writeString(
             folder.resolve("samconfig.toml"),
-            Files.readString(InstalledTools.projectFolder().resolve("samconfig.toml"))
+            Files.readString(SampleSamConfig.FILE)
                 .replace("stack_name = \"vault-snapshot", "stack_name = \"" + stack));
     System.setProperty("aws.endpointUrlSecretsManager", LocalAws.shared().endpoint().toString());
     String[] setup = {

@@ -174,7 +174,7 @@ final class DeployedStack implements AutoCloseable {
   private void writeProject() throws IOException, InterruptedException {
     Files.createDirectories(project.resolve("src"));
     type(
-        "from='%s'; cp -R \"$from\"/{.mvn,events,pom.xml,samconfig.toml,template.yaml} .; cp -R \"$from/src/main\" src"
+        "from='%s'; cp -R \"$from\"/{.mvn,events,pom.xml,src/test/resources/samconfig.toml,template.yaml} .; cp -R \"$from/src/main\" src"
             .formatted(InstalledTools.projectFolder()));
     Path config = project.resolve("samconfig.toml");
     Files.writeString(

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.archive.Verification;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
@@ -28,9 +30,13 @@ final class SamLocalIT {
 
   @BeforeAll
   static void build() throws Exception {
-    SamCli.run(readme("sam build"), PROJECT);
-    for (String name :
-        List.of(".aws-sam", "template.yaml", "samconfig.toml", "env.example.json", "events")) {
+    SamCli.run(
+        readme("sam build")
+            + " --config-file "
+            + Printable.shellWord(SampleSamConfig.FILE.toString()),
+        PROJECT);
+    Files.copy(SampleSamConfig.FILE, folder.resolve("samconfig.toml"));
+    for (String name : List.of(".aws-sam", "template.yaml", "env.example.json", "events")) {
       Files.createSymbolicLink(folder.resolve(name), PROJECT.resolve(name));
     }
   }

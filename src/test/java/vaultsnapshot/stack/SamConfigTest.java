@@ -13,17 +13,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.support.servers.InstalledTools;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.support.SampleSamConfig;
+import vaultsnapshot.support.Seed;
 
 final class SamConfigTest {
   private static final String TABLE = "[default.deploy.parameters]\n";
   private static final String ARN = "arn:aws:secretsmanager:eu-west-1:111122223333:secret:s-a1B2c3";
+  private static final String SAVED_TABLE =
+      "[default.deploy.parameters.parameter_overrides]\nA = 1\nB = \"x y\"";
   private static final List<String> FORMS =
       List.of(
           "[\"A=1\", 'B=\"x y\"']",
@@ -41,31 +46,6 @@ final class SamConfigTest {
       assertThat(config(text).withParameter("ClusterName", "eu").text())
           .isEqualTo(text.replace("ClusterName=production", "ClusterName=eu"));
     }
-  }
-
-  @Test
-  void newEnvironmentIsDeployedLikeTheFirst() throws IOException {
-    assertThat(
-            config(sample())
-                .in("eu")
-                .withSetting("region", "eu-west-1")
-                .withParameter("A", "1")
-                .text())
-        .isEqualTo(
-            sample()
-                + """
-
-                [eu.global.parameters]
-                region = "eu-west-1"
-
-                [eu.deploy.parameters]
-                parameter_overrides = [
-                  "A=1",
-                ]
-                capabilities = "CAPABILITY_IAM"
-                resolve_s3 = true
-                template_file = ".aws-sam/build/template.yaml"
-                """);
   }
 
   @Test
@@ -94,8 +74,9 @@ final class SamConfigTest {
     for (int run = 0; run < 120; run++) {
       String text =
           TABLE
-              + "parameter_overrides = "
-              + FORMS.get(run % FORMS.size())
+              + (run % 7 == 0
+                  ? SAVED_TABLE
+                  : "parameter_overrides = " + FORMS.get(run % FORMS.size()))
               + " # end\n[other.deploy.parameters]\nparameter_overrides = 'A=7'";
       SamConfig config = config(text);
       Map<String, String> expected = new HashMap<>(Map.of("A", "1", "B", "x y"));
@@ -190,6 +171,61 @@ final class SamConfigTest {
         .hasMessageContaining("belongs to another cluster");
   }
 
+  @Test
+  void environmentThatLostItsParametersIsNotTakenOver() {
+    assertThatThrownBy(() -> choose(SAVED_TABLE, "eu", null)).hasMessageContaining("--save-params");
+  }
+
+  @Test
+  void randomTagsAreReadInEachForm() throws IOException {
+    Random random = Seed.random();
+    for (int run = 0; run < 100; run++) {
+      Map<String, String> tags = new HashMap<>();
+      for (int tag = random.nextInt(4); tag > 0; tag--) {
+        tags.put(
+            "k" + ":/-_".charAt(random.nextInt(4)) + tag,
+            "v" + " @.+=".charAt(random.nextInt(5)) + run);
+      }
+      List<String> pairs =
+          tags.keySet().stream().map(key -> "'" + key + "=" + tags.get(key) + "'").toList();
+      String line =
+          tags.keySet().stream()
+              .map(key -> key + "=\"" + tags.get(key) + '"')
+              .collect(Collectors.joining(" "));
+      assertThat(SamTags.of(config(TABLE + "tags = " + pairs))).isEqualTo(tags);
+      assertThat(SamTags.of(config(TABLE + "tags = " + Toml.quote(line)))).isEqualTo(tags);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tags = 'a'", "tags = 'a=b c d=e'", "tags = {a = 'b'}", "tags.a = 'b'"})
+  void unreadableTagsAreRefused(String line) {
+    assertThatThrownBy(() -> SamTags.of(config(TABLE + line)))
+        .hasMessageContaining("Write them as a list");
+  }
+
+  @Test
+  void checkReportsAnswersSavedInTheBuildDirectory() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("samconfig.toml"),
+            sample().replace("\ntemplate =", "\ntemplate_file ="));
+    SamConfigCheck check = new SamConfigCheck(SamConfig.read(file));
+    assertThat(check.run()).extracting(Finding::result).containsExactly(StackCheck.Result.NOTE);
+    Files.createFile(
+        Files.createDirectories(folder.resolve(".aws-sam/build")).resolve("samconfig.toml"));
+    assertThat(check.run()).extracting(Finding::result).containsExactly(StackCheck.Result.WARNING);
+  }
+
+  @Test
+  void checkReportsASharedPackage() throws IOException {
+    String both = sample().replace("123456789012", "111122223333");
+    assertThat(new SamConfigCheck(config(both)).run()).isEmpty();
+    assertThat(new SamConfigCheck(config(both.replaceAll("s3_prefix = .*", ""))).run())
+        .extracting(Finding::check)
+        .containsExactly("s3_prefix");
+  }
+
   private String choose(String text, String cluster, String given) throws IOException {
     Path file = Files.writeString(folder.resolve("samconfig.toml"), text);
     return new SetupRequest(cluster, "snapshot", file, Optional.ofNullable(given), Map.of())
@@ -206,6 +242,6 @@ final class SamConfigTest {
   }
 
   private static String sample() throws IOException {
-    return Files.readString(InstalledTools.projectFolder().resolve("samconfig.toml"));
+    return Files.readString(SampleSamConfig.FILE);
   }
 }

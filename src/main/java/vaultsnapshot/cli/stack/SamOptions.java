@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.SamConfig;
 
@@ -25,6 +27,16 @@ final class SamOptions {
 
   boolean hasDefaultFile() {
     return file.equals(DEFAULT_FILE);
+  }
+
+  /** Returns the file named by the option, or else the context's default. */
+  Path locate(CommandContext context) throws InvalidInputException {
+    return hasDefaultFile()
+        ? context
+            .cluster()
+            .samConfig()
+            .orElseThrow(() -> new InvalidInputException("--config-file", "is missing."))
+        : file;
   }
 
   /** Returns the options with which the next commands find the same stack. */

@@ -85,12 +85,19 @@ public final class SetupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    SetupRequest request = request();
+    Map<String, String> parameters = parameters();
     try (VaultClient vault = ClusterLogin.connect(context)) {
       VaultSettings settings = VaultVariables.settings(context.environment());
       Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings);
-      SetupPlan plan = setup.plan(request);
-      context.print(describe(plan, settings));
+      SetupPlan plan =
+          setup.plan(
+              new SetupRequest(cluster, role, sam.locate(context), sam.environment, parameters));
+      AccountDialog account = new AccountDialog(context, plan.target());
+      context.print(describe(plan, account, settings));
+      if (plan.choosesAccount() && !account.confirmAccount(dryRun)) {
+        context.print("Nothing was changed.");
+        return ExitCode.FAILED;
+      }
       if (!dryRun
           && !plan.nodes().isEmpty()
           && context.confirms(
@@ -154,7 +161,8 @@ public final class SetupCommand implements Callable<Integer> {
         : options;
   }
 
-  private SetupRequest request() throws InvalidInputException {
+  /** Validates the options, and returns those that are template parameters. */
+  private Map<String, String> parameters() throws InvalidInputException {
     Problems problems = new Problems();
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
@@ -184,10 +192,11 @@ public final class SetupCommand implements Callable<Integer> {
     email.ifPresent(value -> parameters.put("AlarmEmail", value));
     subnets.ifPresent(value -> parameters.put("SubnetIds", value));
     groups.ifPresent(value -> parameters.put("SecurityGroupIds", value));
-    return new SetupRequest(cluster, role, sam.file, sam.environment, parameters);
+    return parameters;
   }
 
-  private String describe(SetupPlan plan, VaultSettings vault) {
+  private String describe(SetupPlan plan, AccountDialog account, VaultSettings vault)
+      throws InvalidInputException {
     TextTable table = new TextTable();
     for (Part part : Part.values()) {
       table.row(
@@ -212,11 +221,16 @@ public final class SetupCommand implements Callable<Integer> {
     plan.parameters().forEach((name, value) -> table.row("set", name + "=" + value));
     if (plan.secretArn().isEmpty()) {
       table.row("set", "CredentialsSecretArn to the new secret");
+      plan.target()
+          .tags()
+          .forEach((key, value) -> table.row("tag", "the new secret with " + key + "=" + value));
     }
-    return "Cluster  %s at %s\nStack    %s in %s, [%s] in %s\n\n%s%s"
+    account.addInheritedSettings(table);
+    return "Cluster  %s at %s\nAccount  %s\nStack    %s in %s, [%s] in %s\n\n%s%s"
         .formatted(
             cluster,
             SetupPlan.join(vault.addresses()),
+            account.accountId(),
             plan.stack(),
             plan.account().region()
                 + plan.account().profile().map(" with the AWS profile "::concat).orElse(""),

@@ -60,7 +60,8 @@ final class StackOptions {
       AwsAccount account = AwsAccount.ofShell();
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
-    SamConfig config = SamConfig.read(sam.file).in(sam.environment.orElse(SamConfig.DEFAULT));
+    SamConfig config =
+        SamConfig.read(sam.locate(context)).in(sam.environment.orElse(SamConfig.DEFAULT));
     Optional<String> name = config.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(

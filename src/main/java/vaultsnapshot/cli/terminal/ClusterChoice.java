@@ -47,6 +47,11 @@ public final class ClusterChoice {
     return option;
   }
 
+  /** Returns the default samconfig.toml, if this context uses one. */
+  public Optional<Path> samConfig() {
+    return samConfig;
+  }
+
   public StackFinder finder(CommandContext context) throws IOException {
     samConfig
         .flatMap(SamConfig::findYaml)

@@ -32,10 +32,10 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.InstallGuide;
-import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Terminal;
@@ -76,7 +76,7 @@ final class SetupIT {
   void reset() throws IOException {
     admin.delete("sys/auth/approle");
     admin.delete(POLICY);
-    String sample = Files.readString(InstalledTools.projectFolder().resolve("samconfig.toml"));
+    String sample = Files.readString(SampleSamConfig.FILE);
     file =
         Files.writeString(
             folder.resolve("samconfig.toml"),
@@ -445,6 +445,77 @@ final class SetupIT {
     assertThat(screen)
         .contains("Taking a snapshot of main.", "stored s3://" + stack + "/main/")
         .doesNotContain("{", "RETENTION_DAYS");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void secondClusterInheritsTagsForItsSecret() throws IOException {
+    addFirstCluster("000000000000");
+    assertThat(setUp(YES, "--config-env", "staging")).as(cli.err()).isZero();
+    assertThat(cli.out())
+        .contains("Account  000000000000", "copy    tags=\"team=platform\" from [default]");
+    assertThat(cli.err()).doesNotContain("AWS account");
+    assertThat(secrets.describeSecret(request -> request.secretId(stack + "-staging")).tags())
+        .extracting(tag -> tag.key() + "=" + tag.value())
+        .containsExactly("team=platform");
+    assertThat(file).content().contains("s3_prefix = \"" + stack + "-staging\"");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void scriptIsWarnedAboutAnotherAccount() throws IOException {
+    addFirstCluster("111122223333");
+    assertThat(setUp(YES, "--config-env", "staging")).as(cli.err()).isZero();
+    assertThat(cli.err())
+        .contains("111122223333, but your current account is 000000000000", "--profile company");
+    assertThat(cli.out()).contains("skip    profile, tags from [default]");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void terminalAsksAboutAnotherAccount() throws Exception {
+    addFirstCluster("111122223333");
+    String state = state();
+    String screen = setUpOnATerminal(LocalAws.shared().environment());
+    assertThat(screen).contains("Continue in your current AWS account?", "exit 3");
+    assertThat(state()).isEqualTo(state);
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void missingCredentialsSuggestTheFirstClustersProfile() throws Exception {
+    addFirstCluster("111122223333");
+    Map<String, String> aws = new HashMap<>(LocalAws.shared().environment());
+    aws.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
+    assertThat(setUpOnATerminal(aws)).contains("add --profile company", "exit 2");
+  }
+
+  private String setUpOnATerminal(Map<String, String> awsVariables) throws Exception {
+    LocalAws aws = LocalAws.shared();
+    variables.putAll(awsVariables);
+    variables.putAll(
+        Map.of(
+            "PATH",
+            System.getenv("PATH"),
+            "HOME",
+            folder.toString(),
+            "NO_COLOR",
+            "1",
+            "AWS_ENDPOINT_URL",
+            aws.endpoint().toString()));
+    return new Terminal(folder, variables)
+        .run(
+            CommandLineProcess.inShell(aws)
+                + " setup --cluster-name staging --email a@example.com --yes || echo exit $?",
+            screen -> screen.endsWith("[y/N] ") ? "n" : "");
+  }
+
+  private void addFirstCluster(String account) throws IOException {
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replaceFirst("123456789012", account)
+            .replaceFirst("capabilities", "profile = \"company\"\ntags = \"team=platform\"\n$0"));
   }
 
   private int setUp(List<String> answers, String... options) {

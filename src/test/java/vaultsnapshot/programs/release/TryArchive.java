@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.docs.Page;
+import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.ClusterKeys;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -82,13 +83,14 @@ public final class TryArchive {
     run(
         """
         export SAM_CLI_TELEMETRY=0 AWS_DEFAULT_REGION=%s AWS_ENDPOINT_URL_S3=%s
-        sam() { '%s' -m samcli "$@"; }
+        sam() { '%s' -m samcli "$@" --config-file '%s'; }
         cd '%s' && %s
         """
             .formatted(
                 LocalAws.REGION,
                 endpoint,
                 InstalledTools.samPython(),
+                SampleSamConfig.FILE,
                 archive,
                 Page.read("docs/manual-setup.md").section("With Terraform").commands()),
         List.of(),

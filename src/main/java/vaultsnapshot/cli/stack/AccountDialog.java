@@ -1,0 +1,58 @@
+package vaultsnapshot.cli.stack;
+
+import java.io.IOException;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.stack.DeployTarget;
+import vaultsnapshot.stack.InheritedSettings;
+
+/** Shows which AWS account and settings a new stack gets, and confirms a change of account. */
+record AccountDialog(CommandContext context, DeployTarget target) {
+  String accountId() {
+    return target.accountId().orElse("unknown (sts:GetCallerIdentity failed)");
+  }
+
+  void addInheritedSettings(TextTable plan) {
+    target.inherited().ifPresent(settings -> addRows(plan, settings));
+  }
+
+  private static void addRows(TextTable plan, InheritedSettings settings) {
+    String from = " from [" + settings.source().environment() + "]";
+    settings
+        .copied()
+        .forEach(
+            (name, value) -> plan.row("copy", name + "=" + value.replaceAll("\\s+", " ") + from));
+    settings
+        .skipped()
+        .forEach((reason, names) ->
+            plan.row("skip", String.join(", ", names) + from + ": " + describe(reason)));
+  }
+
+  private static String describe(InheritedSettings.Reason reason) {
+    return switch (reason) {
+      case OTHER_ACCOUNT -> "specific to its AWS account";
+      case OTHER_REGION -> "specific to its Region";
+      case PER_CLUSTER -> "set separately for each cluster";
+    };
+  }
+
+  /** Returns whether to continue. Scripts get no question, which would consume another's answer. */
+  boolean confirmAccount(boolean dryRun) throws IOException, InterruptedException {
+    if (target.mismatch().isEmpty()) {
+      return true;
+    }
+    DeployTarget.Mismatch other = target.mismatch().get();
+    context.warn(
+        "Warning: [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
+            .formatted(
+                other.existing().environment(),
+                other.accountId(),
+                accountId(),
+                other.existing().environment(),
+                other.existing().setting("profile").map(Printable::shellWord).orElse("NAME")));
+    return dryRun
+        || !context.terminal()
+        || context.confirms("Continue in your current AWS account?");
+  }
+}

@@ -1,0 +1,37 @@
+package vaultsnapshot.stack;
+
+import java.util.Optional;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/** Adds the settings that a new environment needs for {@code sam deploy}. */
+final class DeployDefaults {
+  static final String BUILT_TEMPLATE = ".aws-sam/build/template.yaml";
+
+  private DeployDefaults() {}
+
+  static SamConfig addTo(SamConfig environment, String region) throws InvalidInputException {
+    String stack = SetupRequest.stack(environment);
+    // SAM doesn't read AWS_REGION, so it could deploy far from the secret.
+    SamConfig config =
+        environment.withVersion().withSetting("stack_name", stack).withSetting("region", region);
+    if (config.setting("capabilities").isEmpty()) {
+      config = config.withSource("capabilities", Toml.quote("CAPABILITY_IAM"));
+    }
+    // SAM requires exactly one of s3_bucket and resolve_s3.
+    config = config.withSource("resolve_s3", String.valueOf(config.setting("s3_bucket").isEmpty()));
+    if (!hasOwnPrefix(config)) {
+      config = config.withSource("s3_prefix", Toml.quote(stack));
+    }
+    if (config.setting("template").isEmpty() && config.setting("template_file").isEmpty()) {
+      config = config.withSource("template", Toml.quote(BUILT_TEMPLATE));
+    }
+    return config;
+  }
+
+  /** A sample prefix doesn't count, because a stack deployed from another clone may use it. */
+  private static boolean hasOwnPrefix(SamConfig config) throws InvalidInputException {
+    Optional<String> prefix = config.setting("s3_prefix");
+    return !prefix.orElse("").matches("|vault-snapshot(-staging)?")
+        && config.used().stream().noneMatch(other -> other.setting("s3_prefix").equals(prefix));
+  }
+}

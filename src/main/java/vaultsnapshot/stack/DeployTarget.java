@@ -1,0 +1,138 @@
+package vaultsnapshot.stack;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * The AWS account in which setup prepares a stack, and the settings that SAM will deploy it with.
+ *
+ * @param accountId empty if STS didn't respond
+ * @param config the environment, including the settings that a new one gets
+ * @param mismatch present if the file's clusters aren't known to be in this account
+ */
+public record DeployTarget(
+    AwsAccount account,
+    Optional<String> accountId,
+    SamConfig config,
+    Optional<InheritedSettings> inherited,
+    Optional<Mismatch> mismatch) {
+  /** An existing environment, and the account that it uses. */
+  public record Mismatch(SamConfig existing, String accountId) {}
+
+  /**
+   * Identifies the account of the user's credentials.
+   *
+   * @param given the template parameters on the command line
+   */
+  static DeployTarget find(SamConfig config, Set<String> given) throws ExplainedException {
+    AwsAccount account;
+    Optional<String> accountId;
+    try {
+      account = AwsAccount.of(config);
+      accountId = account.findId();
+    } catch (InvalidInputException noLogin) {
+      throw withProfileHint(config, noLogin);
+    }
+    return of(config, given, account, accountId);
+  }
+
+  /**
+   * Falling back to that profile could put the secret into an account that the user didn't mean.
+   */
+  private static InvalidInputException withProfileHint(
+      SamConfig config, InvalidInputException failure) throws InvalidInputException {
+    if (config.isUsed()
+        || config.setting("profile").isPresent()
+        || AwsProfileChoice.typedProfile().isPresent()) {
+      return failure;
+    }
+    for (SamConfig other : config.used()) {
+      Optional<String> profile = other.setting("profile");
+      if (profile.isPresent()) {
+        return new InvalidInputException(
+            "The new cluster's AWS account is unknown",
+            "%s To use the account of [%s], add --profile %s"
+                .formatted(
+                    Failures.sentence(failure),
+                    other.environment(),
+                    Printable.shellWord(profile.get())));
+      }
+    }
+    return failure;
+  }
+
+  static DeployTarget of(
+      SamConfig config, Set<String> given, AwsAccount account, Optional<String> accountId)
+      throws InvalidInputException {
+    if (config.isUsed()) {
+      return new DeployTarget(
+          account, accountId, config, Optional.empty(), compare(config, accountId));
+    }
+    if (config.used().isEmpty()) {
+      return new DeployTarget(
+          account,
+          accountId,
+          DeployDefaults.addTo(config, account.region()),
+          Optional.empty(),
+          Optional.empty());
+    }
+    SamConfig source = closest(config.used(), accountId, account.region());
+    Optional<Mismatch> mismatch = compare(source, accountId);
+    // With several clusters in a file, the shell's profile can't be right for all of them.
+    SamConfig own =
+        account.profile().isPresent()
+            ? config.withSetting("profile", account.profile().get())
+            : config;
+    Set<String> alreadySet = new HashSet<>(given);
+    alreadySet.addAll(own.settingNames());
+    alreadySet.addAll(own.parameters().keySet());
+    InheritedSettings inherited =
+        InheritedSettings.of(
+            source,
+            alreadySet,
+            mismatch.isEmpty(),
+            source.region().equals(Optional.of(account.region())));
+    return new DeployTarget(
+        account,
+        accountId,
+        DeployDefaults.addTo(inherited.applyTo(own), account.region()),
+        Optional.of(inherited),
+        mismatch);
+  }
+
+  /** Prefers an environment in the same account and Region, then one in the same account. */
+  private static SamConfig closest(List<SamConfig> used, Optional<String> accountId, String region)
+      throws InvalidInputException {
+    List<SamConfig> sameAccount = new ArrayList<>();
+    for (SamConfig other : used) {
+      if (compare(other, accountId).isEmpty()) {
+        if (other.region().equals(Optional.of(region))) {
+          return other;
+        }
+        sameAccount.add(other);
+      }
+    }
+    return (sameAccount.isEmpty() ? used : sameAccount).getFirst();
+  }
+
+  private static Optional<Mismatch> compare(SamConfig existing, Optional<String> accountId)
+      throws InvalidInputException {
+    return accountId.isPresent() && accountId.equals(existing.accountId())
+        ? Optional.empty()
+        : Optional.of(new Mismatch(existing, existing.accountId().orElse("unknown")));
+  }
+
+  /** Returns the stack's tags, which a new secret gets too. */
+  public Map<String, String> tags() throws InvalidInputException {
+    return SamTags.of(config);
+  }
+}

@@ -1,0 +1,62 @@
+package vaultsnapshot.stack;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Result;
+
+/** Finds settings in samconfig.toml with which SAM loses saved answers or a stack's package. */
+record SamConfigCheck(SamConfig config) {
+  private static final String RENAME =
+      "Rename template_file to template in %s, so that 'sam deploy --guided' and --save-params save to that file.";
+
+  List<Finding> run() {
+    return Stream.concat(checkSavedAnswers().stream(), checkPrefix().stream()).toList();
+  }
+
+  private Optional<Finding> checkSavedAnswers() {
+    if (!config.setting("template_file").equals(Optional.of(DeployDefaults.BUILT_TEMPLATE))) {
+      return Optional.empty();
+    }
+    Path stray = config.file().resolveSibling(".aws-sam/build/samconfig.toml");
+    String advice = RENAME.formatted(config.file());
+    return Optional.of(
+        Files.exists(stray)
+            ? new Finding(
+                Result.WARNING,
+                "template_file",
+                "SAM saved settings in %s, which the next build deletes. Copy the values that you need. %s"
+                    .formatted(stray, advice))
+            : new Finding(Result.NOTE, "template_file", advice));
+  }
+
+  private Optional<Finding> checkPrefix() {
+    try {
+      for (SamConfig other : config.used()) {
+        if (!other.stackName().equals(config.stackName())
+            && packageLocation(other).equals(packageLocation(config))) {
+          return Optional.of(
+              new Finding(
+                  Result.NOTE,
+                  "s3_prefix",
+                  "This stack shares its package with [%s], so 'sam delete' of either removes the other's. Give each its own s3_prefix in %s, and deploy both."
+                      .formatted(other.environment(), config.file())));
+        }
+      }
+      return Optional.empty();
+    } catch (InvalidInputException unreadable) {
+      return Optional.of(
+          new Finding(Result.NOTE, "s3_prefix", "Not compared. " + unreadable.getMessage()));
+    }
+  }
+
+  private static List<Optional<String>> packageLocation(SamConfig stack)
+      throws InvalidInputException {
+    return List.of(
+        stack.accountId(), stack.region(), stack.setting("s3_bucket"), stack.setting("s3_prefix"));
+  }
+}

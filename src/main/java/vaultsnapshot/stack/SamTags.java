@@ -1,0 +1,59 @@
+package vaultsnapshot.stack;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.Toml.Token;
+
+/** Reads the {@code tags} setting of {@code sam deploy}. */
+final class SamTags {
+  private static final String KEY = "tags";
+  private static final String QUOTED = "\"[^\"]*+\"|'[^']*+'";
+  private static final Pattern PAIR =
+      Pattern.compile("(" + QUOTED + "|[^\\s=\"']++)=(" + QUOTED + "|[^\\s\"']*+)(?!\\S)");
+
+  private SamTags() {}
+
+  static Map<String, String> of(SamConfig config) throws InvalidInputException {
+    // SAM can't read the table that its own --save-params writes for tags.
+    if (config.isTable(KEY)) {
+      throw unreadable(config);
+    }
+    Map<String, String> tags = new LinkedHashMap<>();
+    for (Token token : config.value(KEY).orElse(List.of())) {
+      if (token.kind().equals("s")) {
+        tags.putAll(parse(token.text()).orElseThrow(() -> unreadable(config)));
+      } else if (!"[,]".contains(token.kind())) {
+        throw unreadable(config);
+      }
+    }
+    return tags;
+  }
+
+  private static Optional<Map<String, String>> parse(String text) {
+    // In SAM, a string with a single tag may contain spaces without quotes.
+    String[] single = text.split("=", -1);
+    if (single.length == 2) {
+      return Optional.of(Map.of(plain(single[0]), plain(single[1])));
+    }
+    Map<String, String> tags = new LinkedHashMap<>();
+    PAIR.matcher(text)
+        .results()
+        .forEach(pair -> tags.put(plain(pair.group(1)), plain(pair.group(2))));
+    return PAIR.matcher(text).replaceAll("").isBlank() ? Optional.of(tags) : Optional.empty();
+  }
+
+  private static String plain(String text) {
+    return SamConfig.unquote(text).replace("\\ ", " ");
+  }
+
+  private static InvalidInputException unreadable(SamConfig config) {
+    return new InvalidInputException(
+        config.file().toString(),
+        "the tags of [%s] can't be read. Write them as a list, such as: tags = [\"team=platform\", \"cost center=42\"]"
+            .formatted(config.environment()));
+  }
+}
