@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +51,15 @@ PATH=/nonexistent
     assertThat(calls(Shell.ZSH, commands, folder))
         .isNotEmpty()
         .containsExactlyInAnyOrderElementsOf(calls(Shell.BASH, commands, folder));
+  }
+
+  @Test
+  void readmeBuildsBeforeALocalInvocation() throws IOException {
+    assertThat(Page.read("README.md").commandBlocks())
+        .filteredOn(block -> block.contains("sam local invoke"))
+        .singleElement()
+        .asString()
+        .startsWith("sam build\n");
   }
 
   private static List<String> calls(Shell shell, String commands, Path folder) throws Exception {
