@@ -143,7 +143,7 @@ final class ItemMerge {
     }
     // Switching versions off also takes them out of the key's record, but they come back.
     Merge merge = revertEdit(item, engine, old, to);
-    return TransitVersions.wasRotated(old, to) ? merge : withoutKeptCredentials(merge);
+    return TransitVersions.wasRotatedByHand(old, to) ? merge : withoutKeptCredentials(merge);
   }
 
   private static Merge withoutKeptCredentials(Merge merge) {

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.merge;
 
 import com.google.gson.JsonObject;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /** Which versions of a transit key exist, and which ones its settings allow. */
@@ -25,8 +26,10 @@ final class TransitVersions {
         || Math.min(number(to, OLDEST_USABLE), oldestNow) > number(from, OLDEST_USABLE);
   }
 
-  static boolean wasRotated(StoredItem from, StoredItem to) {
-    return number(from, "latest_version") != number(to, "latest_version");
+  /** The rotations of a key with a schedule are routine work. */
+  static boolean wasRotatedByHand(StoredItem from, StoredItem to) {
+    return !Fields.isSet(from.fields().get("auto_rotate_period"))
+        && number(from, "latest_version") != number(to, "latest_version");
   }
 
   /** Returns a key whose settings name no version before this one. */

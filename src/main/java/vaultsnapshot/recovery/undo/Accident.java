@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -32,6 +33,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
@@ -54,6 +56,7 @@ public final class Accident {
   private final List<ServerVersion> versions;
   private final ClusterState before;
   private final ClusterState after;
+  private final Instant end;
 
   /**
    * Compares the snapshots.
@@ -74,6 +77,7 @@ public final class Accident {
     this.versions = Stream.of(ServerVersion.of(from), ServerVersion.of(to)).distinct().toList();
     SnapshotDiff diff = SnapshotDiff.withExpiries(from, to, scope);
     this.changes = diff.items();
+    this.end = diff.to();
     this.touched = new TouchedItems(older, names);
     // A snapshot from a pause has that pause's quotas.
     if (!diff.paused()) {
@@ -159,6 +163,7 @@ public final class Accident {
    */
   private boolean addLostRecords(Engines fresh) throws IOException {
     boolean hasAny = false;
+    Instant now = fresh.snapshot().takenAt();
     Instant takenAt = older.snapshot().takenAt();
     for (MountedEngine old : before.engines().values()) {
       Optional<String> folder = Optional.of(old.folder());
@@ -175,10 +180,11 @@ public final class Accident {
               !present.find(records.key()) || !Arrays.equals(records.value(), present.value());
           RecordName name = isLost ? names.of(records.key()) : null;
           if (name != null && (name.type().form().isEntry() || name.type().form().hasDefaults())) {
-            touched.add(
-                name,
-                Set.of(RecordReader.read(name, home.decrypt(records), takenAt).getFirst().id()));
-            hasAny = true;
+            ItemPart part = RecordReader.read(name, home.decrypt(records), takenAt).getFirst();
+            if (!part.isExpiredAt(now)) {
+              touched.add(name, Set.of(part.id()));
+              hasAny = true;
+            }
           }
         }
       }
@@ -200,8 +206,11 @@ public final class Accident {
    */
   public Merge merge(ThreeStates states, PresentCluster cluster, Choice choice)
       throws IOException, InterruptedException {
-    Merge records = Merge.of(states, choice);
-    ReturnedItems returned = new ReturnedItems(older, states, cluster, choice);
+    List<Leftover> tidied = findTidied(choice);
+    Set<String> tidiedIds =
+        tidied.stream().map(each -> each.item().id()).collect(Collectors.toSet());
+    Merge records = Merge.of(states, choice.refusing(tidiedIds)).plus(tidied);
+    ReturnedItems returned = new ReturnedItems(older, states, cluster, choice.refusing(tidiedIds));
     return Merge.join(
             Stream.of(
                 records,
@@ -209,6 +218,17 @@ public final class Accident {
                 new LimitedVersions(older, states, cluster.engines(), choice, records).find()))
         .plus(returned.findRevokedCas())
         .plus(findUnwritten(choice));
+  }
+
+  /** Returns the deleted items that had expired, such as CAs that tidy has removed. */
+  private List<Leftover> findTidied(Choice choice) {
+    return before.items().values().stream()
+        .filter(item ->
+            !after.items().containsKey(item.id()) && item.main().orElseThrow().isExpiredAt(end))
+        .map(item -> ItemRef.of(item.id(), new FullPath(item.path())))
+        .filter(item -> choice.wants(item) && !choice.names(item))
+        .map(item -> new Leftover(item, Reason.EXPIRED, List.of()))
+        .toList();
   }
 
   /** Returns the changes that no merge sees: expiries, and namespaces with their own keys. */

@@ -148,6 +148,7 @@ final class LimitedVersions {
       throws IOException {
     // The snapshot's time is rounded to seconds.
     Instant since = older.snapshot().takenAt().minusSeconds(1);
+    Instant now = fresh.snapshot().takenAt();
     List<Wanted> kept = new ArrayList<>();
     Map<String, Gap> gaps = new HashMap<>();
     fresh
@@ -163,8 +164,14 @@ final class LimitedVersions {
                 return;
               }
               Limits own = secrets.getOrDefault(secret.name(), Limits.unchanged(secret.settings()));
+              // Older versions would have expired under the old setting too.
+              Instant oldest =
+                  SecretLimits.lifetime(own.old(), engine.old())
+                      .map(now::minus)
+                      .filter(since::isBefore)
+                      .orElse(since);
               shortenedLifetime(own, engine)
-                  .map(lifetime -> secret.endsAfter(lifetime, since))
+                  .map(lifetime -> secret.endsAfter(lifetime, oldest))
                   .filter(ends -> !ends.isEmpty())
                   .ifPresent(ends ->
                       kept.add(new Wanted.KeptVersions(item, present, secret.name(), ends)));

@@ -205,12 +205,15 @@ final class OneComparisonIT {
   void oidcKeyThatWasCreatedAgainIsShownAndARotationIsNot() {
     List.of("again", "rotated")
         .forEach(name -> vault.write("identity/oidc/key/" + name, "{'algorithm':'ES256'}"));
+    vault.write("identity/oidc/role/user", "{'key':'again'}");
     String before = vault.snapshot();
-    vault.delete("identity/oidc/key/again");
+    vault.delete("identity/oidc/role/user", "identity/oidc/key/again");
     vault.write("identity/oidc/key/again", "{'algorithm':'ES256'}");
     vault.write("identity/oidc/key/rotated/rotate", "{}");
 
-    assertThat(vault.diff(before)).containsExactly("~ identity/oidc/key/again created again, keys");
+    assertThat(vault.diff(before))
+        .containsExactly(
+            "~ identity/oidc/key/again created again, keys", "- identity/oidc/role/user");
   }
 
   @Test

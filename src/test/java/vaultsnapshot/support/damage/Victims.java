@@ -252,7 +252,14 @@ final class Victims {
   private void recreations() {
     createsAgain("identity/entity/name/again", "{'policies':['a']}", "");
     createsAgain("identity/group/name/again", "{'policies':['a']}", "");
-    createsAgain("identity/oidc/key/again", "{}", ", keys");
+    // Without a role or client, a recreated OIDC key looks like a rotated one.
+    post("identity/oidc/key/again", "{}");
+    add(
+        () -> {
+          admin.delete(namespace + "identity/oidc/key/again");
+          post("identity/oidc/key/again", "{}");
+        },
+        "~ @identity/oidc/key/again keys");
     createsAgain("auth/approle/role/again", "{'token_ttl':'1h'}", ", role_id, hmac_key");
     post("transit/keys/again", "{}");
     post("transit/keys/again/config", "{'deletion_allowed':true}");

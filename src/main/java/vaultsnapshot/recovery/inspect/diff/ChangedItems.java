@@ -24,6 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
+import vaultsnapshot.recovery.snapshot.items.OidcClients;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
@@ -171,6 +172,10 @@ final class ChangedItems {
     findEnginesEnabledAgain();
     findUnchangedItems();
     hashUpgradedValues();
+    OidcClients.attach(
+        before.snapshot, items.values().stream().flatMap(item -> item.old.stream()).toList());
+    OidcClients.attach(
+        after.snapshot, items.values().stream().flatMap(item -> item.now.stream()).toList());
     long outside = 0;
     for (Item item : items.values()) {
       Optional<Change> change = change(item, scope);
@@ -308,6 +313,10 @@ final class ChangedItems {
     if (part.isAutomatic()
         && (kind == Kind.ADDED || (kind == Kind.DELETED && form == Form.MOUNTS))) {
       noise.accept(form == Form.MOUNTS ? ItemTable.BOOKKEEPING : "logins");
+      return Optional.empty();
+    }
+    if (kind == Kind.DELETED && part.type().isOnlyByName() && part.isExpiredAt(after.takenAt)) {
+      noise.accept("certificates"); // Tidy has removed an expired revocation.
       return Optional.empty();
     }
     ItemComparison comparison = compare(item);

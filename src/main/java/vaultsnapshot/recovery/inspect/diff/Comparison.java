@@ -119,6 +119,8 @@ final class Comparison {
       countNoise("rate limit quotas");
     } else if (form == Form.NOISE) {
       countNoise(name.type().path());
+    } else if (side.equals(before) && isMovedToBackup(name)) {
+      countNoise(ItemTable.BOOKKEEPING);
     } else if (form == Form.LOCKED || (inBoth && after.name().type().form() == Form.LOCKED)) {
       lockedNamespaces.merge(name.namespace(), 1L, Long::sum);
     } else if (side.names.hasUserEngine(name.folder())
@@ -131,6 +133,16 @@ final class Comparison {
     } else {
       compareContent(name, side, inBoth);
     }
+  }
+
+  /**
+   * PKI tidy renames the CA record from before Vault 1.11, and the new key sorts right after it.
+   */
+  private boolean isMovedToBackup(RecordName name) {
+    return name.name().equals("config/ca_bundle")
+        && after.hasRecord()
+        && after.reader.key().equals(name.key() + ".bak")
+        && after.name().type().form() == Form.NOISE;
   }
 
   private static boolean isPaused(Side side) throws IOException {

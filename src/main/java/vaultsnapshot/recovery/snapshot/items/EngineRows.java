@@ -156,18 +156,25 @@ final class EngineRows {
   private static List<RecordType> pki() {
     return List.of(
         noise(
-            "(certs|cert-metadata|acme/accounts|acme/account-thumbprints|acme/validations)/.*",
+            "(certs|cert-metadata|acme/(accounts|account-thumbprints|validations|eab))/.*",
             "certificates"),
         noise("((unified-)?(crls|delta-wal)/.*|crl|delta-crl)", "revocation lists"),
-        noise("config/(legacyMigrationBundleLog|auto-tidy-last-run)", BOOKKEEPING),
-        json("revoked/(.+)", "cert/$1").ignores("issuer_id").onlyByName(),
+        noise("(cross-revocation-queue|unified-revocation)/.*", "revocation lists"),
+        noise("config/(legacyMigrationBundleLog|auto-tidy-last-run|ca_bundle\\.bak)", BOOKKEEPING),
+        json("revoked/(.+)", "cert/$1")
+            .ignores("issuer_id")
+            .expires(Expiry.ofCertificate("certificate_bytes"))
+            .onlyByName(),
         json("role/(.+)", "roles/$1")
             .shows("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
             .shows("allow_bare_domains allow_glob_domains key_type key_bits issuer")
-            .showsDurations("ttl_duration max_ttl_duration"),
+            .showsDurations("ttl_duration max_ttl_duration")
+            // OpenBao stores these when it first uses an older role.
+            .withDefaults(Json.of("not_before_bound", "permit", "not_after_bound", "permit")),
         json("cel/role/(.+)", "cel/roles/$1"),
         row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
             .shows("name revoked")
+            .expires(Expiry.ofCertificate("certificate"))
             .ignores("id last_modified ca_chain version")
             .holdsKey(),
         row(Form.NAMED_JSON, "config/(key/.+)", "$1")

@@ -55,6 +55,8 @@ public final class Fields {
   private final Set<String> openedObjects = new HashSet<>();
   private final JsonObject defaults = new JsonObject();
   private final List<Account> accounts = new ArrayList<>();
+  private final Set<String> downloaded = new HashSet<>();
+  private String addressField = "";
   private boolean showsNumbers;
 
   /**
@@ -98,6 +100,12 @@ public final class Fields {
   /** Names the fields that the server changes by itself. */
   public Fields ignores(String fields) {
     return add(ignored, fields);
+  }
+
+  /** Names fields that count as equal while both states download them from the same address. */
+  Fields downloads(String fields, String address) {
+    addressField = address;
+    return add(downloaded, fields);
   }
 
   /** Says that an object is a map, although the rules name some of its entries. */
@@ -207,7 +215,10 @@ public final class Fields {
 
   /** Returns those of some fields that differ, even if the server changes them by itself. */
   public List<String> differing(Collection<String> fields, JsonObject one, JsonObject other) {
+    boolean hasSameAddress =
+        isSet(one.get(addressField)) && one.get(addressField).equals(other.get(addressField));
     return fields.stream()
+        .filter(field -> !(hasSameAddress && downloaded.contains(field)))
         .filter(field -> !isSame(field, valueOf(one, field), valueOf(other, field)))
         .toList();
   }

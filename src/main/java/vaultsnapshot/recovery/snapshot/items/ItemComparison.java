@@ -26,7 +26,7 @@ public record ItemComparison(List<FieldChange> fields, boolean isCreatedAgain) {
     if (type.form() == RecordType.Form.IDENTITIES && Identity.hasOtherAliasIds(from, to)) {
       fields.add(FieldChange.of(Identity.ALIAS_IDS, false));
     }
-    if (type.form() == RecordType.Form.OIDC_KEY && Recreation.sharesNoOidcKey(earlier, later)) {
+    if (type.form() == RecordType.Form.OIDC_KEY && Recreation.lostOidcKeysEarly(earlier, later)) {
       fields.add(FieldChange.of("keys", true));
     }
     boolean isCreatedAgain =

@@ -33,6 +33,7 @@ public final class ItemPart {
   Instant takenAt = Instant.EPOCH;
   boolean isSoftDeleted;
   boolean isAutomatic;
+  OidcClients oidcClients = OidcClients.NONE;
   Optional<Instant> changedAt = Optional.empty();
   Optional<String> describedEngine = Optional.empty();
 
@@ -83,6 +84,12 @@ public final class ItemPart {
   /** Returns whether a login or the server creates such an item by itself. */
   public boolean isAutomatic() {
     return isAutomatic;
+  }
+
+  /** Returns whether the server may have deleted it by itself before a snapshot with this time. */
+  public boolean isExpiredAt(Instant snapshotTime) {
+    // A snapshot's time is rounded to seconds.
+    return type.expiry().of(fields).filter(snapshotTime.plusSeconds(1)::isAfter).isPresent();
   }
 
   /** Returns when the newest version of a KV secret was written or deleted. */

@@ -116,7 +116,9 @@ public final class ItemTable {
         noise("expire/.*", "leases"),
         noise("(counters|billing)/.*", "counters"),
         noise("policy/(" + String.join("|", Upgrades.OWN_POLICIES) + ")", BOOKKEEPING),
-        json("policy/(.+)", "policies/acl/$1").ignores("Version DataVersion Modified Templated"),
+        json("policy/(.+)", "policies/acl/$1")
+            .ignores("Version DataVersion Modified Templated")
+            .expires(Expiry.at("Expiration")),
         json("password_policy/(.+)", "policies/password/$1"),
         json(Namespace.WORKFLOWS + "(.+)", "workflows/manage/$1")
             .shows("allow_unauthenticated cas_required")
@@ -162,6 +164,7 @@ public final class ItemTable {
         IDENTITIES,
         // Each belongs to the OIDC key that has its ID in its ring.
         noise("oidc_tokens/public_keys/.*", BOOKKEEPING),
+        noise("casesensitivity", BOOKKEEPING),
         settings("oidc_tokens/config/?", "oidc/config"),
         row(Form.OIDC_KEY, "oidc_tokens/named_keys/(.+)", "oidc/key/$1")
             .shows("signing_algorithm")

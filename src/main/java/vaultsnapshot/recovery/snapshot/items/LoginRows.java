@@ -10,6 +10,7 @@ import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
 
 import java.util.List;
 import java.util.Map;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 
 /** The rows of the {@link ItemTable} for the login methods that Vault and OpenBao have built in. */
@@ -34,7 +35,7 @@ final class LoginRows {
             "auth/cert",
             List.of(
                 login("cert/(.+)", "certs/$1").shows("AllowedCommonNames"),
-                json("crls/.+", "$0"),
+                json("crls/.+", "$0").downloads("serials cdp.valid_until", "cdp.url"),
                 settings("config", "$0"))),
         entry("auth/ldap", List.of(usersAndGroups(), ldapConfig("config"))),
         entry(
@@ -96,7 +97,9 @@ final class LoginRows {
   private static List<RecordType> jwt() {
     return List.of(
         login("(?:cel/)?role/.+", "$0")
-            .shows("role_type user_claim groups_claim bound_audiences bound_subject"),
+            .shows("role_type user_claim groups_claim bound_audiences bound_subject")
+            // OpenBao stores it when it first reads an older role.
+            .withDefaults(Json.of("callback_mode", "client")),
         json("config", "$0")
             .shows("default_role")
             .withAccount("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
@@ -116,6 +119,7 @@ final class LoginRows {
     return List.of(
         noise("(whitelist|accesslist)/identity/.*", "tokens"),
         noise("config/version", BOOKKEEPING),
+        json("blacklist/roletag/(.+)", "roletag-denylist/$1").expires(Expiry.at("expiration_time")),
         login("role/.+", "$0")
             .shows("auth_type bound_iam_principal_arn_list")
             .withCredentials("role_id hmac_key")

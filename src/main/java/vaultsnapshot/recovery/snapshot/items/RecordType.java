@@ -21,6 +21,7 @@ public final class RecordType {
   private final Fields fields = new Fields();
   private Recreation recreation = Recreation.UNKNOWN;
   private Optional<String> owned = Optional.empty();
+  private Expiry expiry = Expiry.NEVER;
   private boolean holdsKey;
   private boolean isRotatedPassword;
   private boolean onlyByName;
@@ -205,6 +206,18 @@ public final class RecordType {
     return withCredentials(credentials).ignores(credentials);
   }
 
+  /** Names fields that the server keeps downloading from the address in another field. */
+  RecordType downloads(String downloaded, String addressField) {
+    fields.downloads(downloaded, addressField);
+    return this;
+  }
+
+  /** Says that the server deletes the item some time after its expiry. */
+  RecordType expires(Expiry rule) {
+    expiry = rule;
+    return this;
+  }
+
   RecordType isCreatedAgainIf(Recreation rule) {
     recreation = rule;
     return this;
@@ -275,6 +288,10 @@ public final class RecordType {
 
   public boolean isReadLocally() {
     return !needsAnotherSystem;
+  }
+
+  Expiry expiry() {
+    return expiry;
   }
 
   Recreation recreation() {

@@ -55,8 +55,15 @@ interface Recreation {
         .collect(Collectors.toSet());
   }
 
-  /** After its planned rotation, a key stays in the ring for its {@code verification_ttl}. */
+  /** Rotations after a leak replace all signing keys too, and must not be reverted. */
   static boolean ofOidcKey(ItemPart earlier, ItemPart later) {
+    String name = earlier.path().substring(earlier.path().lastIndexOf('/') + 1);
+    return lostOidcKeysEarly(earlier, later)
+        && earlier.oidcClients.areAllGone(name, later.oidcClients);
+  }
+
+  /** After its scheduled rotation, a key stays in the ring for its {@code verification_ttl}. */
+  static boolean lostOidcKeysEarly(ItemPart earlier, ItemPart later) {
     Optional<String> rotation = Json.text(earlier.fields(), "next_rotation");
     if (rotation.isEmpty() || !sharesNoOidcKey(earlier, later)) {
       return false;
@@ -66,7 +73,7 @@ interface Recreation {
   }
 
   /** OpenBao fills the ring of the key {@code default} only when it is first used. */
-  static boolean sharesNoOidcKey(ItemPart earlier, ItemPart later) {
+  private static boolean sharesNoOidcKey(ItemPart earlier, ItemPart later) {
     List<String> old = earlier.oidcKeyIds();
     return !old.isEmpty() && Collections.disjoint(old, later.oidcKeyIds());
   }

@@ -75,6 +75,8 @@ public final class StoredItem {
         });
     addSecretIds(snapshot, names, items.values());
     addOwnedRecords(snapshot, items.values());
+    OidcClients.attach(
+        snapshot, items.values().stream().flatMap(item -> item.main.stream()).toList());
     return items;
   }
 

@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.storage.StoredJson;
+
+/**
+ * The OIDC roles and clients of an identity engine. A key has no ID, but can't be deleted while
+ * they use it, so they are the only evidence that it was recreated.
+ */
+public final class OidcClients {
+  static final OidcClients NONE = new OidcClients();
+
+  private final Map<String, Set<String>> clientIdsByKey = new HashMap<>();
+
+  private OidcClients() {}
+
+  /** Gives the OIDC keys among these parts the roles and clients of their snapshot. */
+  public static void attach(OpenSnapshot snapshot, Collection<ItemPart> parts) throws IOException {
+    Map<String, OidcClients> byEngine = new HashMap<>();
+    for (ItemPart part : parts) {
+      if (part.type().form() == RecordType.Form.OIDC_KEY) {
+        String folder = part.source().folder();
+        part.oidcClients =
+            byEngine.containsKey(folder) ? byEngine.get(folder) : read(snapshot, folder);
+        byEngine.put(folder, part.oidcClients);
+      }
+    }
+  }
+
+  private static OidcClients read(OpenSnapshot snapshot, String folder) throws IOException {
+    OidcClients clients = new OidcClients();
+    snapshot.scan(
+        List.of(folder + "oidc_tokens/roles/", folder + "oidc_provider/client/"),
+        (key, content) -> {
+          JsonObject client = StoredJson.parse(key, content.read());
+          clients
+              .clientIdsByKey
+              .computeIfAbsent(Json.text(client, "key").orElse(""), _ -> new HashSet<>())
+              .add(Json.text(client, "client_id").orElse(""));
+        });
+    return clients;
+  }
+
+  /** Returns whether a key was in use, and none of its users' client IDs exists later. */
+  boolean areAllGone(String key, OidcClients later) {
+    Set<String> users = clientIdsByKey.getOrDefault(key, Set.of());
+    return !users.isEmpty()
+        && later.clientIdsByKey.values().stream().allMatch(ids -> Collections.disjoint(users, ids));
+  }
+}
