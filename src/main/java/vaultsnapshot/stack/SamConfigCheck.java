@@ -11,9 +11,6 @@ import vaultsnapshot.stack.StackCheck.Result;
 
 /** Finds settings in samconfig.toml with which SAM loses saved answers or a stack's package. */
 record SamConfigCheck(SamConfig config) {
-  private static final String RENAME =
-      "Rename template_file to template in %s, so that 'sam deploy --guided' and --save-params save to that file.";
-
   List<Finding> run() {
     return Stream.concat(checkSavedAnswers().stream(), checkPrefix().stream()).toList();
   }
@@ -23,7 +20,9 @@ record SamConfigCheck(SamConfig config) {
       return Optional.empty();
     }
     Path stray = config.file().resolveSibling(".aws-sam/build/samconfig.toml");
-    String advice = RENAME.formatted(config.file());
+    String advice =
+        "Rename template_file to template in %s, so that 'sam deploy --guided' and --save-params save to that file."
+            .formatted(config.file());
     return Optional.of(
         Files.exists(stray)
             ? new Finding(
