@@ -25,9 +25,9 @@ final class ForcedSpareKeyIT {
   @CsvSource({
     "AccessDeniedException, true, 0, Using a spare key",
     "NotFoundException, true, 0, was deleted",
-    "InvalidCiphertextException, true, 1, that key didn't encrypt it",
+    "InvalidCiphertextException, true, 1, wasn't encrypted with that key",
     // So KMS answers for sealed checksums that a stranger's key encrypted.
-    "AccessDeniedException, false, 1, KMS key works",
+    "AccessDeniedException, false, 1, KMS key is available",
   })
   void onlyAKeyThatIsReallyUnavailableCounts(
       String error, boolean always, int exitCode, String text) throws IOException {

@@ -137,7 +137,7 @@ final class GatewayIT {
     String snapshot = snapshot();
     variables.put("VAULT_ADDR", GATEWAY.address("/any").toString());
     Result result = new CommandRunner(variables).run("restore", snapshot, "--dry-run");
-    assertThat(result.err()).contains("passes requests to standbys too");
+    assertThat(result.err()).contains("also routes requests to standbys");
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
   }
 

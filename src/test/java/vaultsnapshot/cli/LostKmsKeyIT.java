@@ -128,7 +128,7 @@ final class LostKmsKeyIT {
   void spareKeyInAFileNeedsNoBucket() {
     CommandRunner withoutBucket = new CommandRunner(Map.of());
     assertThat(withoutBucket.run("usage", oldSnapshot).err())
-        .contains("The snapshot " + oldSnapshot + " has the seal 'awskms'", "--spare-key FILE");
+        .contains("The snapshot " + oldSnapshot + " can't be decrypted with its 'awskms' seal", "--spare-key FILE");
     succeed(withoutBucket.answer(recoveryKeys, "usage", oldSnapshot, "--spare-key", file));
   }
 
@@ -180,15 +180,15 @@ final class LostKmsKeyIT {
                     if (text.matches("(?s).*recovery key 1 of [^\\n]*: ")) {
                       return String.join("\n", newRecoveryKeys);
                     }
-                    return text.endsWith("still run? (y/n): ") ? "n" : "";
+                    return text.endsWith("still running? (y/n): ") ? "n" : "";
                   });
 
       assertThat(output)
           .containsSubsequence(
               "yes  This cluster becomes a copy. It gets no leases",
-              "Does that cluster still run?",
+              "Is that cluster still running?",
               "Restored",
-              "create one for it: vault-snapshot spare-key");
+              "Create a new spare key after this cluster's first backup");
     }
   }
 

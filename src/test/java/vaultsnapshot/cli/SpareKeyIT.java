@@ -77,11 +77,11 @@ final class SpareKeyIT {
     assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(wrong.out())
         .contains(
-            "Any 2 of the recovery keys",
-            "can't take this back",
+            "Anyone with 2 of the recovery keys",
+            "can't be undone",
             "'vault operator rotate' and rekey",
-            "KMS key of the bucket",
-            "After a later rekey, take a backup first");
+            "bucket's KMS key",
+            "If you have rekeyed since then, take a backup first");
     assertThat(wrong.err()).contains("These aren't the recovery keys");
     assertThat(objectsAfterWrongKeys).isEqualTo(2);
   }
@@ -116,17 +116,17 @@ final class SpareKeyIT {
     vault.backUp("c");
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("recovery keys may have");
     assertThat(succeed(rehearse(recoveryKeys)).err()).contains(REPLACED);
-    assertThat(rehearse(newRecoveryKeys).err()).contains("open no spare key", REPLACED);
+    assertThat(rehearse(newRecoveryKeys).err()).contains("don't decrypt any spare key", REPLACED);
 
     vault.replaceRootKey(newRecoveryKeys);
     vault.backUp("d");
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("root key or KMS key");
     assertThat(rehearse(recoveryKeys).err())
-        .contains("their spare key has another root key", "If KMS still works, run");
+        .contains("their spare key holds a different root key", "If KMS still works, run");
 
     succeed(cli.answer(newRecoveryKeys, "spare-key"));
     assertThat(rehearse(recoveryKeys).err())
-        .contains("Enter those that were valid at")
+        .contains("Enter the recovery keys that were valid at")
         .doesNotContain("Use a snapshot");
     assertThat(rehearse(List.of()).err()).contains("recovery key 1 of 2 or 3");
     assertThat(auditOfSpareKeys()).isEmpty();

@@ -74,7 +74,9 @@ final class StaticSealIT {
     Result wrong = withoutCluster.answer(keys("first", "typo"), "verify", rotated, "--decrypt");
 
     assertThat(wrong.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(wrong.err()).contains("the key that had the ID 'second'").doesNotContain("changed");
+    assertThat(wrong.err())
+        .contains("the static seal key that had the ID 'second'")
+        .doesNotContain("changed");
   }
 
   @Test

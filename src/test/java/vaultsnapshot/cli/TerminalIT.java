@@ -37,7 +37,7 @@ final class TerminalIT {
                   }
                   return text.endsWith("another unseal key (hidden): ") ? KEYS.get(3) : "";
                 });
-    assertThat(output).contains("These unseal keys don't open the snapshot", "third");
+    assertThat(output).contains("These unseal keys don't decrypt the snapshot", "third");
   }
 
   @Test

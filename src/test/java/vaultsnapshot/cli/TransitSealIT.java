@@ -97,7 +97,7 @@ final class TransitSealIT {
           .contains("The running cluster couldn't send", "can use its seal")
           .doesNotContain("damaged");
       assertThat(cli(target, TRANSIT, "old").run("verify", snapshot, "--decrypt").err())
-          .contains("has the seal 'transit'", "(transit seal): no connection");
+          .contains("can't be decrypted with its 'transit' seal", "(transit seal): no connection");
     } finally {
       unsealer.startNode(node);
       unsealer.leader();
@@ -118,7 +118,7 @@ final class TransitSealIT {
     Result refused = cli(old, reader, "old").run(dryRun);
 
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("may update team/seals/encrypt/old");
+    assertThat(refused.err()).contains("has the 'update' capability on team/seals/encrypt/old");
   }
 
   /**
@@ -134,7 +134,8 @@ final class TransitSealIT {
         .contains("v1). If that version is disabled", "min_decryption_version");
 
     restart(old);
-    assertThat(succeed(cli(old, TRANSIT, "old").run(dryRun)).out()).doesNotContain("stays sealed");
+    assertThat(succeed(cli(old, TRANSIT, "old").run(dryRun)).out())
+        .doesNotContain("will stay sealed");
 
     Result refused = withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(restore(rotated)));
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -143,7 +144,7 @@ final class TransitSealIT {
         .contains("v1). If that version is disabled", PREFIX + "ADDR isn't set");
 
     assertThat(succeed(cli(old, Map.of(), "").run(restore(rotated))).out())
-        .containsSubsequence("Restored.", "stays sealed after its next restart");
+        .containsSubsequence("Restored.", "will stay sealed after its next restart");
   }
 
   private static Result withoutFirstVersion(Supplier<Result> command) {
@@ -162,7 +163,7 @@ final class TransitSealIT {
     Result refused = cli(old, reader, "").run("restore", snapshot, "--dry-run");
 
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("Your token may not restore");
+    assertThat(refused.err()).contains("Your token lacks permission to restore snapshots");
   }
 
   private static String token(LocalCluster cluster, String path, String... capabilities) {
@@ -185,8 +186,8 @@ final class TransitSealIT {
     assertThat(wrongKey.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(wrongKey.err())
         .contains(
-            snapshot + " has the seal 'transit'",
-            "This transit key isn't the right one",
+            snapshot + " can't be decrypted with its 'transit' seal",
+            "This transit key doesn't decrypt the snapshot",
             PREFIX + "KEY_NAME");
   }
 
@@ -195,7 +196,7 @@ final class TransitSealIT {
     Map<String, String> denied = new HashMap<>(TRANSIT);
     denied.put(PREFIX + "TOKEN", "expired-token");
     assertThat(cli(target, denied, "old").run("verify", snapshot, "--decrypt").err())
-        .contains(PREFIX + "TOKEN may update team/seals/decrypt/old")
+        .contains(PREFIX + "TOKEN has the 'update' capability on team/seals/decrypt/old")
         .doesNotContain("expired-token");
   }
 
@@ -208,7 +209,7 @@ final class TransitSealIT {
                 restore(OpenableSnapshots.file("snapshot.snap").toString()));
     assertThat(unset.err())
         .contains(
-            "The running cluster has the seal 'transit'",
+            "Can't use the running cluster's 'transit' seal",
             PREFIX + "ADDR isn't set",
             PREFIX + "TOKEN isn't set")
         .doesNotContain("The snapshot");

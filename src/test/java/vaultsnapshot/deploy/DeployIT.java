@@ -177,13 +177,13 @@ final class DeployIT {
     String command =
         stack.withUnsealKeys(job.replaceFirst(".* vault-snapshot", "./vault-snapshot"));
     assertThat(run(command))
-        .contains("passed. This is recorded.", "exit 0")
+        .contains("passed. The result was recorded.", "exit 0")
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
         .containsPattern("production .* +- +passed, \\d+ min ago .* " + Version.NUMBER);
     stack.type("vault kv delete secret/canary");
     stack.invoke("SnapshotFunction", "{\"detail\":{\"label\":\"deleted\"}}");
-    assertThat(run(command)).contains("failed. This is recorded.", "exit 2");
+    assertThat(run(command)).contains("failed. The result was recorded.", "exit 2");
   }
 
   @Test

@@ -169,10 +169,11 @@ final class FindBucketIT {
     SampleData.create(CLUSTER.admin());
     StatusIT.output(cli.run("snapshot --label to-restore --cluster " + FIRST.name), 0);
 
-    assertThat(cli.run("restore newest --dry-run").out()).contains("a file in this folder");
+    assertThat(cli.run("restore newest --dry-run").out())
+        .contains("a file in the working directory");
     assertThat(cli.run("restore newest --dry-run --cluster " + FIRST.name).out())
         .contains(CommandContext.DRY_RUN)
-        .doesNotContain("a file in this folder");
+        .doesNotContain("a file in the working directory");
   }
 
   /** Only the first stack gets the cluster's snapshots, so the second one's newest stays. */
@@ -209,7 +210,7 @@ final class FindBucketIT {
 
     s3.deleteObject(request -> request.bucket(bucket).key(keys.getFirst()));
     assertThat(cli.run("list").err())
-        .contains("deleted before their time: " + keys.getFirst() + ". ");
+        .contains("deleted before their retention period expired: " + keys.getFirst() + ". ");
     assertThat(Json.texts(Json.object(cli.run("list --json").out()).orElseThrow(), "deletedEarly"))
         .containsExactly(keys.getFirst());
   }

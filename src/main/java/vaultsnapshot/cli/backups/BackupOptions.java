@@ -15,10 +15,12 @@ public final class BackupOptions {
       names = "--label",
       paramLabel = "NAME",
       defaultValue = BackupRequest.MANUAL_LABEL,
-      description = "Add this to the snapshot's name (default: ${DEFAULT-VALUE}).")
+      description = "Append this label to the snapshot's name (default: ${DEFAULT-VALUE}).")
   private String label = "";
 
-  @Option(names = "--json", description = "Print the complete receipt as JSON.")
+  @Option(
+      names = "--json",
+      description = "Print the backup's full receipt (metadata and checksums) as JSON.")
   private boolean json;
 
   public String label() throws InvalidInputException {

@@ -53,7 +53,7 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
     return "Passed: The keys decrypt "
         + (entries.locked() == 0
             ? "the whole snapshot."
-            : "all but the namespaces with their own keys.")
-        + (authentic ? "" : " It wasn't checked for forgery.");
+            : "everything except the namespaces that have their own keys.")
+        + (authentic ? "" : " The snapshot wasn't checked for tampering.");
   }
 }

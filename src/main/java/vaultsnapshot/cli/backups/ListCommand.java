@@ -31,7 +31,8 @@ import vaultsnapshot.core.text.Amounts;
     mixinStandardHelpOptions = true,
     header = "List the snapshots in S3, newest first.",
     description =
-        "'verified' means that the backup has checked the snapshot, and that no damage is known. To read a snapshot again now, use 'verify'.",
+        "'verified' means that the snapshot passed verification during the backup, and"
+            + " that no damage has been found since. To check it again now, run 'verify'.",
     footer = {"  vault-snapshot list", "  vault-snapshot list --since 7d --cluster production"})
 public final class ListCommand implements Callable<Integer> {
   private final CommandContext context;
@@ -39,7 +40,7 @@ public final class ListCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "List only snapshots since then: " + TimeConverter.FORMS)
+      description = "List only snapshots taken since this time: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(
@@ -53,7 +54,9 @@ public final class ListCommand implements Callable<Integer> {
       names = "--from",
       converter = RelativeTime.class,
       paramLabel = "SNAPSHOT",
-      description = "Start at this snapshot. Each page ends with the start of the next one.")
+      description =
+          "Start listing at this snapshot. Each page of results ends with the value to use"
+              + " for the next page.")
   private Optional<String> from = Optional.empty();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -90,7 +93,9 @@ public final class ListCommand implements Callable<Integer> {
   private void reportEarlyDeletions(List<String> keys) {
     if (!keys.isEmpty()) {
       context.note(
-          "Warning: These snapshots were deleted before their time: %s. S3 keeps them only for a limited time. To bring them back, follow \"Bring back deleted snapshots\" in docs/retention.md."
+          ("Warning: These snapshots were deleted before their retention period expired:"
+                  + " %s. S3 keeps deleted versions only for a limited time. To undelete them,"
+                  + " follow \"Bring back deleted snapshots\" in docs/retention.md.")
               .formatted(Problems.firstOf(keys, ", ")));
     }
   }
@@ -127,7 +132,7 @@ public final class ListCommand implements Callable<Integer> {
     for (SnapshotPage.Entry entry : page.entries()) {
       table.row(
           entry.takenAt().toString(),
-          keptUntil(entry).orElse("no end yet"),
+          keptUntil(entry).orElse("no expiry set"),
           Amounts.size(entry.sizeBytes()),
           entry.unverifiedReason().orElse("verified"),
           name.apply(entry));

@@ -13,13 +13,15 @@ import vaultsnapshot.core.errors.InvalidInputException;
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
-    header = "Take a backup from this machine, with your own token.",
+    header = "Take a backup from this machine, using your own Vault token.",
     footer = {
       "  vault-snapshot snapshot",
       "  vault-snapshot snapshot --cluster production --label before-upgrade"
     },
     description =
-        "You need VAULT_ADDR, a token, and --cluster or SNAPSHOT_BUCKET and CLUSTER_NAME. The result is on standard output. Warnings are on standard error. With --json and no terminal, the whole log is there, as JSON.")
+        "Requires VAULT_ADDR, a Vault token, and either --cluster or both SNAPSHOT_BUCKET"
+            + " and CLUSTER_NAME. Prints the result to standard output and warnings to standard"
+            + " error. With --json and no terminal, the full log goes to standard error as JSON.")
 public final class SnapshotCommand implements Callable<Integer> {
   private final CommandContext context;
 

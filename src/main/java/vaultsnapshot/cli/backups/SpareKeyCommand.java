@@ -38,13 +38,17 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "spare-key",
     mixinStandardHelpOptions = true,
-    header = "Let the recovery keys open snapshots if the KMS key is lost.",
+    header = "Let recovery keys decrypt snapshots if the KMS key is lost.",
     footer = {
       "  vault-snapshot spare-key",
       "  vault-snapshot spare-key backup.snap --spare-key spare.json"
     },
     description =
-        "For clusters that unseal with AWS KMS. The command reads a snapshot while KMS works, asks for the recovery keys, encrypts the root key with them, and stores it in the cluster's folder. After each rekey, take a backup and run it again.")
+        "Creates a spare key for a cluster that auto-unseals with AWS KMS. A spare key is"
+            + " a copy of the root key, encrypted with the recovery keys. Run this while KMS"
+            + " still works: it reads a snapshot, prompts for the recovery keys, and stores the"
+            + " spare key under the cluster's S3 prefix. After each rekey, take a backup and run"
+            + " it again.")
 public final class SpareKeyCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -69,10 +73,12 @@ public final class SpareKeyCommand implements Callable<Integer> {
       context.print("Stored the spare key as " + location);
       context.print(
           file.isPresent()
-              ? "Keep it with the snapshots. No audit checks it, so create a new one after each rekey."
-              : "The daily audit reports if it no longer fits, for example after a rekey.");
+              ? "Keep this file with the snapshots. The backup audit doesn't check local"
+                  + " files, so remember to create a new spare key after each rekey."
+              : "The daily backup audit alerts you if the spare key becomes outdated, for"
+                  + " example after a rekey.");
       context.print(
-          "To rehearse, run: vault-snapshot verify %s --decrypt --without-kms%s%s"
+          ("To test the spare key, run: vault-snapshot verify %s --decrypt" + " --without-kms%s%s")
               .formatted(
                   Printable.shellWord(snapshot.location()),
                   file.isPresent() ? " --spare-key " + Printable.shellWord(location) : "",
@@ -88,13 +94,14 @@ public final class SpareKeyCommand implements Callable<Integer> {
           || CatalogConnection.foreignKey(chosen.value()).isPresent()) {
         throw new InvalidInputException(
             "--spare-key",
-            "is missing. This snapshot isn't in a cluster's folder, so name a file for the spare key");
+            "is missing. This snapshot isn't under a cluster's S3 prefix, so specify a"
+                + " file to write the spare key to");
       }
     } else if (Files.exists(file.get(), LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidInputException(
           "--spare-key", "the file exists. Older snapshots may need it, so choose a new name");
     } else if (!Files.isWritable(file.get().toAbsolutePath().resolveSibling("."))) {
-      throw new InvalidInputException("--spare-key", "its folder doesn't exist or is read-only");
+      throw new InvalidInputException("--spare-key", "its directory doesn't exist or is read-only");
     }
   }
 
@@ -115,12 +122,12 @@ public final class SpareKeyCommand implements Callable<Integer> {
   private static String warning(int threshold, Instant takenAt) {
     return """
     A spare key changes who can read this cluster's secrets:
-      - Any %d of the recovery keys, a snapshot and the spare key open every secret, without KMS.
-      - You can't take this back. The key that they find in one snapshot also opens later snapshots.
-      - To lock them out of new data, run 'vault operator rotate' and rekey the root key. They can still read each secret that wasn't written again afterwards.
-      - It doesn't help if the KMS key of the bucket is lost.
-    It fits the cluster's keys of %s. After a later rekey, take a backup first.
-    To create it, enter the recovery keys. To stop, press Ctrl-C.\
+      - Anyone with %d of the recovery keys, a snapshot and the spare key can decrypt every secret without KMS.
+      - This can't be undone. The key they can extract from one snapshot also decrypts later snapshots.
+      - To lock them out of new data, run 'vault operator rotate' and rekey the root key. They can still read any secret that hasn't been rewritten since.
+      - A spare key doesn't help if the bucket's KMS key is lost.
+    The spare key will match the cluster's keys as of %s. If you have rekeyed since then, take a backup first.
+    To create it, enter the recovery keys. To cancel, press Ctrl-C.\
     """
         .formatted(threshold, takenAt);
   }

@@ -41,14 +41,15 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    header = "Read whole snapshots, and test that they are undamaged.",
+    header = "Verify the integrity of snapshots.",
     footer = {
       "  vault-snapshot verify newest",
       "  vault-snapshot verify --since 7d",
       "  vault-snapshot verify backup.snap --decrypt"
     },
     description =
-        "The command reads each snapshot completely. It compares snapshots in S3 with their receipts and with S3's checksums.")
+        "Reads each snapshot in full. Snapshots in S3 are also compared with S3's"
+            + " checksums and with their receipts (the .json metadata stored with each backup).")
 public final class VerifyCommand implements Callable<Integer> {
   private static final String DELETED =
       "Something deleted the snapshot, but not its receipt. To bring the snapshot back, follow docs/retention.md. If you deleted it on purpose, delete the receipt too";
@@ -60,7 +61,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Check all snapshots since then: " + TimeConverter.FORMS)
+      description = "Check all snapshots taken since this time: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(names = "--all", description = "Check all snapshots.")
@@ -76,7 +77,9 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--without-kms",
-      description = "With --decrypt: use only a spare key and the recovery keys, as a rehearsal.")
+      description =
+          "With --decrypt, simulate losing the KMS key: use only a spare key and the"
+              + " recovery keys.")
   private boolean withoutKms;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
@@ -117,7 +120,8 @@ public final class VerifyCommand implements Callable<Integer> {
       context.note("Passed: %s, complete and undamaged.".formatted(all));
     } else {
       long bad = report.snapshots().stream().filter(one -> !one.problems().isEmpty()).count();
-      context.fail("Failed: %d of %s. Don't restore one that is marked BAD.".formatted(bad, all));
+      context.fail(
+          "Failed: %d of %s. Don't restore a snapshot that is marked BAD.".formatted(bad, all));
     }
   }
 

@@ -50,7 +50,7 @@ public record KvCommand(CommandContext context) {
         "  vault-snapshot kv list",
         "  vault-snapshot kv list secret/app --snapshot 2026-11-22"
       },
-      description = "List secrets with their newest version and its time.")
+      description = "List secrets with their latest version and its timestamp.")
   int list(
       @Mixin SnapshotOption snapshot,
       @Parameters(
@@ -65,7 +65,7 @@ public record KvCommand(CommandContext context) {
         && snapshot.argument().equals(SnapshotSelector.NEWEST)
         && SnapshotFile.find(path).isPresent()) {
       context.note(
-          "'kv list' expects a path in Vault. To read that file, type: --snapshot "
+          "'kv list' expects a path in Vault. To read a snapshot file, use: --snapshot "
               + Printable.shellWord(path));
     }
     try (TemporarySnapshot file = snapshot.fetch(context);
@@ -123,7 +123,7 @@ public record KvCommand(CommandContext context) {
             .toList();
     if (!below.isEmpty()) {
       context.note(
-          "For secrets of other namespaces, begin the path with one of them: "
+          "To list secrets in another namespace, prefix the path with one of these: "
               + Printable.line(String.join(", ", below)));
     }
   }

@@ -43,7 +43,9 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
       "  vault-snapshot open 2026-11-22 -- vault kv get secret/app/db"
     },
     description =
-        "The command starts the installed 'vault' or 'bao' as a temporary server with the snapshot's data. The server is reachable only from this machine and contacts no other system. Your cluster isn't changed.",
+        "Starts your installed 'vault' or 'bao' binary as a temporary server with the"
+            + " snapshot's data. The server is reachable only from this machine and doesn't"
+            + " contact external systems. Your cluster isn't changed.",
     customSynopsis = "vault-snapshot open [--record] SNAPSHOT [-- COMMAND...]")
 public final class OpenCommand implements Callable<Integer> {
 
@@ -59,7 +61,9 @@ public final class OpenCommand implements Callable<Integer> {
       hideParamSyntax = true,
       description = {
         SnapshotSelector.DESCRIPTION,
-        "The command after -- runs with the server's address and token, and gives the exit code. Without a command, the server runs until you press Ctrl-C."
+        "COMMAND runs with the temporary server's address and token in its environment,"
+            + " and its exit code is passed through. Without a command, the server runs until"
+            + " you press Ctrl-C."
       })
   private List<String> words = List.of();
 
@@ -122,7 +126,7 @@ public final class OpenCommand implements Callable<Integer> {
     command = words.subList(before, words.size());
     if (before > 1 || (command.isEmpty() && (record || separator >= 0))) {
       throw new InvalidInputException(
-          "Arguments", "write the command after --, as in: open newest -- vault kv get a/b");
+          "Arguments", "put the command after --, for example: open newest -- vault kv get a/b");
     }
     argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
   }
@@ -161,7 +165,9 @@ public final class OpenCommand implements Callable<Integer> {
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
           RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
-              "Each account on this machine can log in with the snapshot's passwords, secret IDs and root tokens, also with those that were deleted since.");
+              "Any user on this machine can log in to the temporary server with the"
+                  + " snapshot's passwords, secret IDs and root tokens, including those that"
+                  + " were later deleted.");
           String time = selected.takenAt().map(", %s,"::formatted).orElse("");
           context.note(
               selected.title() + time + " is open. Nothing that you do here changes your cluster.");
@@ -178,14 +184,14 @@ public final class OpenCommand implements Callable<Integer> {
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
     context.printData(new ServerVariables(server).exports(context.variables()));
     if (server.hasWebPage(Deadlines.lookUp())) {
-      context.print("Web page: " + server.address() + "/ui");
+      context.print("Web UI: " + server.address() + "/ui");
     }
-    context.print("Press Ctrl-C to close it and delete its data.");
+    context.print("Press Ctrl-C to stop the server and delete its data.");
     try {
       server.awaitEnd();
       return ExitCode.FAILED;
     } catch (InterruptedException closed) {
-      throw new InterruptedException("Closed. The server's data is deleted.");
+      throw new InterruptedException("Stopped the temporary server and deleted its data.");
     }
   }
 

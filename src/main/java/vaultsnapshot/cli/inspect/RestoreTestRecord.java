@@ -46,7 +46,8 @@ final class RestoreTestRecord {
         || CatalogConnection.foreignKey(snapshot).isPresent()) {
       throw new InvalidInputException(
           "--record",
-          "needs a snapshot in a cluster's folder in S3. A local file or the snapshot of another tool proves nothing about the stored backups");
+          "requires a snapshot under a cluster's S3 prefix. Testing a local file or"
+              + " another tool's snapshot doesn't validate the stored backups");
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, store.settings().cluster());
@@ -74,7 +75,8 @@ final class RestoreTestRecord {
     if (other.isPresent()) {
       throw new InvalidInputException(
           "--record",
-          "the snapshot belongs to the cluster %s, but the job is for %s. Nothing was recorded. Correct the snapshot, --cluster or CLUSTER_NAME"
+          ("the snapshot belongs to the cluster %s, but this restore test is for %s."
+                  + " Nothing was recorded. Correct the snapshot, --cluster or CLUSTER_NAME")
               .formatted(owner, Printable.line(other.get())));
     }
   }
@@ -131,10 +133,10 @@ final class RestoreTestRecord {
         "The restore test of %s %s".formatted(metrics.cluster(), passed ? "passed" : "failed");
     try {
       metrics.recordRestoreTest(passed);
-      context.note(result + ". This is recorded.");
+      context.note(result + ". The result was recorded.");
       return true;
     } catch (ExplainedException failure) {
-      context.note(result + ", but this isn't recorded. " + failure.getMessage());
+      context.note(result + ", but the result couldn't be recorded. " + failure.getMessage());
       return false;
     }
   }

@@ -25,10 +25,13 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 @Command(
     name = "usage",
     mixinStandardHelpOptions = true,
-    header = "Show what fills the cluster's storage.",
+    header = "Show what uses the cluster's storage.",
     footer = {"  vault-snapshot usage", "  vault-snapshot usage 2026-11-22 --without-keys"},
     description =
-        "The command counts the entries of a snapshot by secrets engine, folder, login method and lease. It shows two levels of folders, each with all that is below it. You need the unseal keys that were valid when the snapshot was taken, unless you add --without-keys.")
+        "Counts a snapshot's storage entries by secrets engine, path, auth method and"
+            + " lease. Paths are shown two levels deep, and each total includes everything below"
+            + " that path. Requires the unseal keys that were valid when the snapshot was taken,"
+            + " unless you add --without-keys.")
 public final class UsageCommand implements Callable<Integer> {
   private static final int SHOWN = 10;
 
@@ -38,7 +41,7 @@ public final class UsageCommand implements Callable<Integer> {
 
   @Option(
       names = "--without-keys",
-      description = "Show only what isn't encrypted: UUIDs instead of the engines' names.")
+      description = "Skip decryption, and show mount UUIDs instead of mount paths.")
   private boolean withoutKeys;
 
   @Option(names = "--json", description = "Print JSON, with all rows and exact sizes.")
@@ -68,8 +71,8 @@ public final class UsageCommand implements Callable<Integer> {
                 .strip());
         return ExitCode.SUCCESS;
       }
-      print("ENGINES AND LOGIN METHODS", usage.parts());
-      print("LARGEST FOLDERS", usage.folders());
+      print("ENGINES AND AUTH METHODS", usage.parts());
+      print("LARGEST PATHS", usage.folders());
       print("LEASES", usage.leases());
     }
     return ExitCode.SUCCESS;

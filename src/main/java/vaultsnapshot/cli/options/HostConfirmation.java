@@ -29,7 +29,7 @@ public final class HostConfirmation {
     if (confirmed.isEmpty() && !context.terminal()) {
       throw refused(
           "--confirm",
-          "is missing, and there is no terminal to ask you. To %s, add --confirm %s"
+          "is missing, and there is no terminal to prompt for confirmation. To %s, add --confirm %s"
               .formatted(purpose, Printable.shellWord(hostName)));
     }
     String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);

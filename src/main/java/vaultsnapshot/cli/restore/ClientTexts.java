@@ -9,15 +9,18 @@ import vaultsnapshot.recovery.snapshot.Lease;
 /** What the clients need after a restore. */
 final class ClientTexts {
   private static final String RESTART =
-      "Finally, restart Vault's clients, such as Vault Agent and your applications, so that they log in again and get new credentials.\n";
+      "Restart Vault's clients, such as Vault Agent and your applications, so that they log in again and get new credentials.";
 
   private ClientTexts() {}
 
-  /** Returns whole lines about what the clients need. */
-  static String clients(Optional<Consequences> known, Folding folding) {
+  /** Returns the steps for the clients, in order. A step that doesn't apply is empty. */
+  static List<String> steps(Optional<Consequences> known, Folding folding) {
     if (known.isEmpty()) {
-      return RESTART
-          + "Some can't log in by themselves: those with a single-use secret ID, and those with a token that you have created, such as a Vault that this one unseals. Give them new ones.\n";
+      return List.of(
+          "Issue new credentials to clients that can't log in again on their own: those with a"
+              + " single-use secret ID or a manually created token, such as another Vault that"
+              + " uses this cluster for transit auto-unseal.",
+          RESTART);
     }
     Consequences consequences = known.get();
     List<Lease> ended = consequences.ended();
@@ -26,7 +29,7 @@ final class ClientTexts {
         && consequences.rotations().due().isEmpty()
         && consequences.rotations().passwords().isEmpty()
         && consequences.secretIds().needed().isEmpty()) {
-      return "";
+      return List.of();
     }
     ConsequenceTexts texts = new ConsequenceTexts(consequences, false, folding);
     List<String> createdTokens =
@@ -36,19 +39,23 @@ final class ClientTexts {
             .distinct()
             .sorted()
             .toList();
-    return RESTART
-        + texts.list(
-            "First wait until these static roles show a new last_vault_rotation. Until then, they can hand out a wrong password:",
-            consequences.rotations().due())
-        + texts.list(
-            "First give the clients of these roles new secret IDs, because theirs can be used up or newer than the snapshot:",
-            List.copyOf(consequences.secretIds().needed()))
-        + texts.list(
-            "Tokens from these paths have ended, and no login replaces them. Create new ones for their clients:",
-            createdTokens)
-        + (consequences.mayUnsealOthers()
-                && (!createdTokens.isEmpty() || !consequences.isCompared())
-            ? "If this cluster unseals another Vault, check the token of that one's seal before its next restart. It may need a new one.\n"
-            : "");
+    return List.of(
+        texts.list(
+            "Wait until these static roles show a new last_vault_rotation. Until then, they may"
+                + " return an outdated password:",
+            consequences.rotations().due()),
+        texts.list(
+            "Issue new secret IDs to the clients of these roles. Their current ones may be used"
+                + " up or missing from the snapshot:",
+            List.copyOf(consequences.secretIds().needed())),
+        texts.list(
+            "Create new tokens for the clients that got theirs from these paths. The old tokens"
+                + " are no longer valid, and these clients can't log in to replace them:",
+            createdTokens),
+        consequences.mayUnsealOthers() && (!createdTokens.isEmpty() || !consequences.isCompared())
+            ? "If another Vault uses this cluster for transit auto-unseal, check that its seal"
+                + " token is still valid before it next restarts, and replace the token if not."
+            : "",
+        RESTART);
   }
 }

@@ -29,14 +29,15 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     long all = items.added() + items.changed() + items.deleted();
     String count =
         all == 0
-            ? "No item, because none has changed since the snapshot."
-            : "The changes of %s since the snapshot: %d added, %d changed, %d deleted. 'vault-snapshot diff' lists them."
+            ? "No items have changed since the snapshot."
+            : ("Changes to %s since the snapshot: %d added, %d changed, %d deleted."
+                    + " 'vault-snapshot diff' lists them.")
                 .formatted(
                     Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
     return items.unread().isEmpty()
         ? count
         : count
-            + "\nAlso all changes in these namespaces, which the command can't read: "
+            + "\nAny changes in these namespaces, which couldn't be read, will also be lost: "
             + Printable.line(String.join(", ", items.unread()));
   }
 
@@ -48,15 +49,21 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     return row(
             "Keys",
             list(
-                "These keys disappear. What they have encrypted can't be read, and a Vault that they unseal stays sealed at its next restart:",
+                "These keys will be lost. Data encrypted with them can't be decrypted, and"
+                    + " any Vault that uses them for auto-unseal will stay sealed after its next"
+                    + " restart:",
                 rotations.keys().stream().map(ConsequenceTexts::key).toList()))
         + row(
             "Passwords",
             list(
-                "These get other passwords or keys back than they have now. If the other system expects the present ones, Vault can't log in there, or hands out a wrong password:",
+                "These will revert to older passwords or keys. If the external system"
+                    + " expects the current ones, Vault will fail to authenticate to it, or will"
+                    + " return an outdated password:",
                 rotations.passwords()),
             list(
-                "These static roles are due, so Vault changes their passwords as soon as it can log in to their database. Their clients must then read them again:",
+                "These static roles are due for rotation, so Vault will rotate their"
+                    + " passwords as soon as it can log in to the database. Their clients must"
+                    + " then read the new passwords:",
                 rotations.due()))
         + row("Repair", repair(hasBackup))
         + row("Revoked", revoked())
@@ -64,15 +71,21 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             "Expired",
             leases(
                 consequences.isCompared()
-                    ? "These are in use, but come back expired or with an expired token. Vault revokes them at once, and deletes their database and cloud users:"
-                    : "These have run out since the snapshot, even if clients have renewed them. Vault revokes them at once, and deletes their database and cloud users:",
+                    ? "These tokens and leases are in use, but they or their parent token"
+                        + " will be restored as expired. Vault will revoke them immediately and"
+                        + " delete their database and cloud users:"
+                    : "These tokens and leases will be restored as expired, even if clients"
+                        + " renewed them after the snapshot. Vault will revoke them immediately"
+                        + " and delete their database and cloud users:",
                 consequences.leases().expiring()))
         + row(
             "Forgotten",
             leases(
-                "Vault forgets these leases, and never deletes their database and cloud users. Revoke them before you restore, with 'lease revoke':",
+                "These leases aren't in the snapshot, so Vault will never delete their"
+                    + " database and cloud users. Revoke them with 'lease revoke' before you"
+                    + " restore:",
                 forgotten(false)),
-            leases("These tokens end, because the snapshot doesn't have them:", forgotten(true)))
+            leases("These tokens aren't in the snapshot and will stop working:", forgotten(true)))
         + row("", hint());
   }
 
@@ -107,8 +120,9 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
       return "";
     }
     return hasBackup
-        ? "After the restore, the command prints how to copy the present keys and passwords from its backup."
-        : "None. With --no-backup, the present keys and passwords are lost for good.";
+        ? "After the restore, you will get commands that recover the current keys and"
+            + " passwords from the pre-restore backup."
+        : "None. With --no-backup, the current keys and passwords will be permanently lost.";
   }
 
   private String revoked() {
@@ -118,7 +132,8 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         .revivedRootTokens()
         .forEach(created -> lines.add("the root token that was created at " + created));
     lines.addAll(byRole(consequences.leases().revived()));
-    return list("These tokens were revoked or used up since the snapshot, and work again:", lines);
+    return list(
+        "These tokens were revoked or used up after the snapshot, and will be valid again:", lines);
   }
 
   private List<Lease> forgotten(boolean tokens) {

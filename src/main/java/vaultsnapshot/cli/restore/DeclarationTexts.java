@@ -16,7 +16,8 @@ final class DeclarationTexts {
     if (!review.mayContradictDeclarations()) {
       return "";
     }
-    return "If the snapshot has an audit device or plugin in another form than OpenBao's configuration file, no node becomes active after the restore.\n"
+    return "If an audit device or plugin in the snapshot conflicts with OpenBao's"
+        + " configuration file, no node will become active after the restore.\n"
         + remedy(review.declared());
   }
 
@@ -26,7 +27,8 @@ final class DeclarationTexts {
       return Optional.empty();
     }
     return Optional.of(
-        "If no node becomes active, and the log has an error about an audit device or a plugin, the snapshot contradicts the configuration file. "
+        "If no node becomes active and the server log shows an audit device or plugin"
+            + " error, the snapshot conflicts with the configuration file. "
             + remedy(review.declared()));
   }
 
@@ -34,9 +36,10 @@ final class DeclarationTexts {
     String blocks =
         declared
             .map(known -> known.blocks().stream().map("\n  "::concat).collect(Collectors.joining()))
-            .map(" The file has these:"::concat)
+            .map(" The file declares:"::concat)
             .orElse("");
-    return "Then take the 'audit' or 'plugin' block that the log names out of each node's file, restart the nodes, and follow %s.%s"
+    return ("In that case, remove the 'audit' or 'plugin' block mentioned in the log from each"
+            + " node's configuration file, restart the nodes, and follow %s.%s")
         .formatted(PAGE, blocks);
   }
 }

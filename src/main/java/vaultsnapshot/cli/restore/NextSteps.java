@@ -13,27 +13,34 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.restore.Access;
 import vaultsnapshot.recovery.restore.ClusterComparison;
 import vaultsnapshot.recovery.restore.Node;
+import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
-  static final String NEW_SPARE_KEY =
-      "The spare key that you used doesn't open this cluster's new snapshots. After its first backup, create one for it: vault-snapshot spare-key";
+  private static final String NEW_SPARE_KEY =
+      "Create a new spare key after this cluster's first backup, because the one you used"
+          + " can't decrypt its new snapshots:\n  vault-snapshot spare-key";
+
+  private static final String POSSIBLE_PAUSE =
+      "If clients get HTTP 429 errors, the snapshot was taken while 'recover' had paused"
+          + " client requests. To resume them, run:\n  vault-snapshot end-pause";
 
   private NextSteps() {}
 
   /** Returns how to undo the restore. */
   static String undo(ClusterComparison comparison, String backup) {
     if (comparison.target().contents().isEmpty()) {
-      return "This cluster is new, so there is nothing to go back to. Its backup %s has no secrets engines, login methods or policies."
+      return ("This cluster is new, so there is nothing to roll back to. Its backup %s has no"
+              + " secrets engines, auth methods or policies.")
           .formatted(backup);
     }
     // The data of another cluster will hide that the backup was taken from this one.
     String move = comparison.source() == ClusterComparison.Source.OTHER_CLUSTER ? " --move" : "";
     return """
-    Backed up the present data. To bring it back later, run:
+    Backed up the current data. To roll back this restore, run:
       VAULT_ADDR=%s vault-snapshot restore %s%s%s\
     """
         .formatted(
@@ -50,40 +57,79 @@ final class NextSteps {
         comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
             : begin.truncatedTo(ChronoUnit.SECONDS).toString();
-    return "If this was the wrong snapshot, don't restore 'newest', which soon has this data too. Take one from before %s in 'vault-snapshot list'."
+    return ("If you restored the wrong snapshot, run 'vault-snapshot list' and choose one from"
+            + " before %s. Don't use 'newest': the next backup will contain the data you just"
+            + " restored.")
         .formatted(limit);
   }
 
-  /** Returns the result, the nodes to restart, and how to check the cluster. */
-  static String after(RestorePlan plan, RestoreResult result, Folding folding) {
+  /**
+   * Returns the result, followed by a numbered list of next steps.
+   *
+   * @param repairs the steps that recover newer keys and passwords, which clients depend on
+   */
+  static String after(
+      RestorePlan plan,
+      RestoreResult result,
+      List<String> repairs,
+      boolean needsSpareKey,
+      Folding folding) {
     ClusterComparison comparison = plan.comparison();
-    boolean rewritten = plan.isRewritten();
-    if (comparison.newCluster() && !rewritten) {
-      return RestoreTexts.report(plan.replacement().report(), folding)
-          + RestoreTexts.reminders(plan)
-          + completeNewCluster(comparison, plan.nodes().getLast(), result.sealed())
-          + "\n"
-          + (result.sealed() ? "" : checks(result, folding))
-          + pause(plan, result).stripTrailing();
-    }
     String report = RestoreTexts.report(plan.replacement().report(), folding);
+    boolean newCluster = comparison.newCluster() && !plan.isRewritten();
+    String outcome = newCluster && result.sealed()
+            ? "The node accepted the snapshot and sealed itself.\n" + report
+            : headline(result, report) + report + checks(result, folding) + pause(plan, result);
+    outcome += RestoreTexts.reminders(plan);
+    List<String> steps = new ArrayList<>();
+    if (newCluster) {
+      steps.addAll(completeNewCluster(comparison, plan.nodes().getLast()));
+    } else {
+      if (result.nodesToRestart().isEmpty()) {
+        outcome += "No node needs a restart.\n";
+      } else {
+        steps.add(restarts(comparison, result.nodesToRestart()));
+      }
+      steps.add(checkCluster(plan));
+      steps.add(RestoreTexts.sealable(plan));
+    }
+    if (result.sealed()) {
+      steps.add(POSSIBLE_PAUSE);
+    }
+    steps.addAll(repairs);
+    if (plan.oldCluster() != OldCluster.RUNS) {
+      plan.review()
+          .consequences()
+          .flatMap(found -> found.access().destroyAdvice())
+          .ifPresent(steps::add);
+      steps.addAll(ClientTexts.steps(plan.review().consequences(), folding));
+    }
+    if (needsSpareKey) {
+      steps.add(NEW_SPARE_KEY);
+    }
+    return outcome + numbered(steps);
+  }
+
+  /** Skips empty steps, and aligns the remaining lines of each step with its first. */
+  static String numbered(List<String> steps) {
+    StringBuilder text = new StringBuilder("Next steps:");
+    int number = 1;
+    for (String step : steps) {
+      if (!step.isEmpty()) {
+        String label = number++ + ". ";
+        text.append('\n').append(label).append(step.indent(label.length()).strip());
+      }
+    }
+    return text.toString();
+  }
+
+  private static String checkCluster(RestorePlan plan) {
     return """
-    %s%s
-    %s To check the cluster, run:
+    Check the cluster. %s
       export VAULT_ADDR=%s
       %s operator raft list-peers\
     """
-        .formatted(
-            headline(result, report)
-                + report
-                + checks(result, folding)
-                + pause(plan, result)
-                + RestoreTexts.reminders(plan)
-                + (plan.sealable().isEmpty() ? "" : RestoreTexts.sealable(plan) + "\n"),
-            restarts(comparison, result.nodesToRestart()),
-            login(plan),
-            word(comparison.target().addressForCommands()),
-            comparison.target().program());
+        .formatted(login(plan), word(plan.target().addressForCommands()), plan.target().program());
   }
 
   private static String login(RestorePlan plan) {
@@ -95,9 +141,10 @@ final class NextSteps {
       kept.add("root tokens");
     }
     String old =
-        "The snapshot's root tokens and users work again, also those that were revoked or deleted after it.";
+        "The snapshot's root tokens and users are valid again, including those that were"
+            + " later revoked or deleted.";
     return kept.isEmpty()
-        ? "Log in with a token or user from before the snapshot. " + old
+        ? "Log in with a token or user that existed when the snapshot was taken. " + old
         : "The cluster's own %s still work. %s".formatted(String.join(" and ", kept), old);
   }
 
@@ -117,31 +164,27 @@ final class NextSteps {
 
   /** Returns whole lines about a pause of {@code recover} that the snapshot contains. */
   private static String pause(RestorePlan plan, RestoreResult result) {
-    if (result.sealed()) {
-      return "If clients then get the error 429, the snapshot was taken while 'recover' had paused them. Run: vault-snapshot end-pause\n";
-    }
     if (result.pause().equals(PauseState.NONE)) {
       return "";
     }
     return (result.pause().equals(PauseState.UNKNOWN)
-            ? "The cluster refuses requests. The snapshot may have been taken while 'recover' had paused the clients. "
-            : "The snapshot was taken while 'recover' had paused the clients. ")
+            ? "The cluster is rejecting requests. The snapshot may have been taken while"
+                + " 'recover' had paused client requests. "
+            : "The snapshot was taken while 'recover' had paused client requests. ")
         + StageTexts.state(result.pause(), plan.target().program())
         + "\n";
   }
 
-  static String restarts(ClusterComparison comparison, List<Node> nodes) {
+  private static String restarts(ClusterComparison comparison, List<Node> nodes) {
     Seal seal = comparison.target().seal();
-    if (nodes.isEmpty()) {
-      return "No node needs a restart.";
-    }
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
-        + (seal.isShamir() ? " Repeat its unseal command for each key." : "")
+        + (seal.isShamir() ? " Repeat the unseal command for each key share." : "")
         + (comparison.target().openBao()
-            ? " A node that was down must first run and catch up, and then be restarted."
+            ? " If a node was down, start it, let it catch up, and then restart it."
             : "")
         + (nodes.stream().anyMatch(Node::sharesAddress)
-            ? " Replace PORT with the port of the node's own listener. Don't use the nodes' shared api_addr, because a load balancer answers for another node."
+            ? " Replace PORT with the port of the node's own listener. Don't use the shared"
+                + " api_addr, because the load balancer may route to a different node."
             : "")
         + nodes.stream()
             .map(node ->
@@ -155,28 +198,23 @@ final class NextSteps {
     return Printable.line("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
   }
 
-  private static String completeNewCluster(
-      ClusterComparison comparison, Node node, boolean sealed) {
+  private static List<String> completeNewCluster(ClusterComparison comparison, Node node) {
     Seal seal = comparison.origin().seal();
-    return """
-    %s Next:
-    1. %s
-         %s
-    2. %s. If that fails, the node's log says whether it could apply the snapshot.
-         %s
-    3. Start Vault on each other node with an empty data directory. Let the node join%s:
-         VAULT_ADDR=https://OTHER_NODE:8200 vault-snapshot raft join %s\
-    """
-        .formatted(
-            sealed ? "The node took the snapshot and sealed itself." : "Restored.",
-            (RestoreTexts.newSeal(comparison) + " Restart Vault on " + name(node) + ":").strip(),
-            restart(comparison, node),
-            seal.isShamir()
-                ? "Unseal it with the keys that were valid when the snapshot was taken"
-                : "Check that it has unsealed itself",
-            unseal(comparison, node, seal),
-            seal.isShamir() ? ", and unseal it with the same keys" : "",
-            word(node.address()));
+    return List.of(
+        "%s Restart Vault on %s:\n  %s"
+            .formatted(RestoreTexts.newSeal(comparison), name(node), restart(comparison, node)),
+        "%s. If that fails, check the node's log to see whether it applied the snapshot.\n  %s"
+            .formatted(
+                seal.isShamir()
+                    ? "Unseal it with the keys that were valid when the snapshot was taken"
+                    : "Check that it has unsealed itself",
+                unseal(comparison, node, seal)),
+        """
+        Start Vault on each remaining node with an empty data directory. Join it to the cluster%s:
+          VAULT_ADDR=https://OTHER_NODE:8200 vault-snapshot raft join %s\
+        """
+            .formatted(
+                seal.isShamir() ? ", and unseal it with the same keys" : "", word(node.address())));
   }
 
   private static String restart(ClusterComparison comparison, Node node) {

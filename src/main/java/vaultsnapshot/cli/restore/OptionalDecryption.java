@@ -87,7 +87,8 @@ final class OptionalDecryption implements AutoCloseable {
     }
     if (seal.hasEnteredKeys()) {
       context.print(
-          "With the keys, the plan shows what the restore means for your databases, ciphertexts and clients. To restore without these checks, press Enter.");
+          "Enter the keys to see how the restore affects your databases, encrypted data"
+              + " and clients. To skip these checks, press Enter.");
     }
     return checks.attempt(() -> unseal(sealed.get()));
   }
@@ -98,8 +99,9 @@ final class OptionalDecryption implements AutoCloseable {
     }
     return asking == Asking.NEVER
         ? Optional.of(
-            "The command has no keys. Add --decrypt, and send the %s to standard input."
-                .formatted(seal.isShamir() ? "unseal keys" : "seal's key"))
+            ("These checks require decrypting the snapshot. Add --decrypt, and pass the %s"
+                    + " on standard input.")
+                .formatted(seal.isShamir() ? "unseal keys" : "seal key"))
         : Optional.empty();
   }
 
@@ -141,7 +143,7 @@ final class OptionalDecryption implements AutoCloseable {
     public <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener)
         throws IOException, InterruptedException {
       return askOrSkip(request, opener)
-          .orElseThrow(() -> new ExplainedException("You have skipped the keys."));
+          .orElseThrow(() -> new ExplainedException("You skipped entering the keys."));
     }
 
     @Override

@@ -68,7 +68,7 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
     try (CatalogConnection store = CatalogConnection.open(context)) {
       return BackupPlace.isOwnFolder(store.catalog(), cluster);
     } catch (IOException failure) {
-      context.note("The backup can't go into the bucket. " + failure.getMessage());
+      context.note("The pre-restore backup can't be stored in the bucket. " + failure.getMessage());
       return false;
     }
   }
@@ -77,7 +77,7 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
   String location() {
     return folder
         .map(storage -> storage.location(storage.keyPrefix()))
-        .orElse("a file in this folder");
+        .orElse("a file in the working directory");
   }
 
   /**
@@ -126,7 +126,8 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
         // Another command has begun a backup in the same second.
       } catch (IOException refused) {
         throw new ExplainedException(
-            "The backup of the present data can't be written to %s. Run the command in a folder that you can write to."
+            ("The backup of the current data can't be written to %s. Run the command in a"
+                    + " writable directory.")
                 .formatted(file),
             refused);
       }
@@ -202,6 +203,6 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
   }
 
   private static LongConsumer shownIn(ProgressLine progress) {
-    return done -> progress.reached("Reading the present data", done, Optional.empty());
+    return done -> progress.reached("Reading the current data", done, Optional.empty());
   }
 }

@@ -29,7 +29,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 @Command(
     name = "raft",
     mixinStandardHelpOptions = true,
-    header = "Show or change the members of a cluster.",
+    header = "List or change a cluster's Raft peers.",
     footer = {"  vault-snapshot raft peers", "  vault-snapshot raft remove-peer vault-3"},
     description = "Set VAULT_ADDR. For 'peers' and 'remove-peer', also log in with 'vault login'.",
     synopsisSubcommandLabel = "COMMAND")
@@ -39,7 +39,7 @@ public record RaftCommand(CommandContext context) {
       name = "peers",
       mixinStandardHelpOptions = true,
       footer = {"  vault-snapshot raft peers", "  vault-snapshot raft peers --json"},
-      description = "List the members.")
+      description = "List the Raft peers.")
   int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
       throws InvalidInputException, VaultException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connect(context)) {
@@ -64,9 +64,9 @@ public record RaftCommand(CommandContext context) {
       name = "remove-peer",
       mixinStandardHelpOptions = true,
       footer = {"  vault-snapshot raft peers", "  vault-snapshot raft remove-peer vault-3"},
-      description = "Remove a member that won't come back.")
+      description = "Remove a permanently lost node from the Raft cluster.")
   int removePeer(
-      @Parameters(paramLabel = "NODE", description = "The member's name, as 'raft peers' shows it.")
+      @Parameters(paramLabel = "NODE", description = "The node ID, as shown by 'raft peers'.")
           String nodeId)
       throws IOException, InterruptedException {
     try (VaultClient vault = ClusterLogin.connect(context)) {
@@ -76,7 +76,7 @@ public record RaftCommand(CommandContext context) {
       List<String> members = cluster.raft().peers().stream().map(RaftPeer::nodeId).toList();
       if (!members.contains(nodeId)) {
         throw new ExplainedException(
-            "The cluster at %s has no member '%s'. Its members are: %s"
+            "The cluster at %s has no peer '%s'. Its peers are: %s"
                 .formatted(node, nodeId, String.join(", ", members)));
       }
       cluster.raft().removePeer(nodeId);
@@ -93,8 +93,9 @@ public record RaftCommand(CommandContext context) {
         "  vault-snapshot raft peers"
       },
       description = {
-        "Add the new node at VAULT_ADDR to a cluster.",
-        "The node gets VAULT_CACERT, VAULT_CLIENT_CERT and the private key in VAULT_CLIENT_KEY, so that it can reach the leader."
+        "Join the new node at VAULT_ADDR to a cluster.",
+        "Sends VAULT_CACERT, VAULT_CLIENT_CERT and the private key in VAULT_CLIENT_KEY to"
+            + " the node, which uses them to connect to the leader."
       })
   int join(
       @Parameters(
@@ -118,12 +119,13 @@ public record RaftCommand(CommandContext context) {
 
   private static String describeJoin(URI node, SealStatus status) {
     if (!status.type().equals("shamir")) {
-      return node + " unseals itself and completes the join.";
+      return node + " will auto-unseal and complete the join.";
     }
     // Vault reports success if the node is a member. A new node with Raft storage is still sealed.
     return !status.sealed() && status.storageType().equals(Optional.of("raft"))
         ? node
-            + " already belongs to a cluster, and nothing was changed. If another node should join, correct VAULT_ADDR."
+            + " already belongs to a cluster, so nothing was changed. To join a different node,"
+            + " set VAULT_ADDR to its address."
         : "To complete the join, unseal " + node + " with the cluster's unseal keys.";
   }
 
@@ -131,13 +133,13 @@ public record RaftCommand(CommandContext context) {
       name = "bootstrap",
       mixinStandardHelpOptions = true,
       footer = {"  vault-snapshot raft bootstrap", "  vault-snapshot raft peers"},
-      description = "Start a Raft cluster at VAULT_ADDR, only for ha_storage \"raft\".")
+      description = "Bootstrap a Raft cluster at VAULT_ADDR (ha_storage \"raft\" only).")
   int bootstrap() throws IOException, InterruptedException {
     VaultSettings settings = settings();
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.lookUp())) {
       vault.system().bootstrap(node);
-      context.print("Started the Raft cluster at " + node + ". Now let the other nodes join.");
+      context.print("Started the Raft cluster at " + node + ". Now join the other nodes.");
       return ExitCode.SUCCESS;
     }
   }

@@ -22,18 +22,20 @@ import vaultsnapshot.recovery.restore.Rotations.Repair;
 record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNamespace) {
   private static final String REPLACE = " --overwrite --old-credentials";
 
-  /** Returns whole lines, or nothing if no repair is needed. */
-  String text() {
-    return safeRepair() + newNamespaces() + replacedVersions();
+  /** Returns the steps in order, each as whole lines. A step that doesn't apply is empty. */
+  List<String> steps() {
+    return List.of(safeRepair(), newNamespaces(), replacedVersions());
   }
 
   private String safeRepair() {
     if (rotations.pathsToRecover().isEmpty()) {
       return "";
     }
-    return "The snapshot's keys and passwords are older than your ciphertexts and other systems. When all nodes run, copy the newer ones from the backup:\n"
+    return "Once all nodes are running, recover the newer keys and passwords from the"
+        + " pre-restore backup. Your encrypted data and external systems depend on them:\n"
         + recover(rotations.pathsToRecover(), REPLACE)
-        + "That copies the settings of these items too. After an attack, don't confirm it before you have read its plan.\n";
+        + "This also recovers the settings of these items. After an attack, review the plan"
+        + " carefully before you confirm.\n";
   }
 
   /** Only OpenBao has namespaces. Each needs its parent. */
@@ -44,7 +46,8 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     }
     Set<String> namespaces = new TreeSet<>();
     keys.forEach(key -> namespaces.addAll(key.missingNamespaces()));
-    return "Some keys are in namespaces that the snapshot doesn't have. If you need them, create these namespaces, and copy the keys' engines:\n"
+    return "Some keys are in namespaces that the snapshot doesn't have. If you need those"
+        + " keys, create the namespaces and recover their secrets engines:\n"
         + namespaces.stream().map(this::create).collect(Collectors.joining())
         + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList(), "");
   }
@@ -65,11 +68,14 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     if (paths.isEmpty()) {
       return "";
     }
-    return "These transit keys were trimmed or created again after the snapshot. Their names now have the snapshot's versions, so newer ciphertexts can't be read. To read those too, copy each newer key under another name:\n"
+    return "These transit keys were trimmed or recreated after the snapshot. They now have"
+        + " the snapshot's key versions, which can't decrypt newer ciphertexts. To decrypt"
+        + " those too, recover each newer key under a different name:\n"
         + paths.stream()
             .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
             .collect(Collectors.joining())
-        + "If you need only the newer key, replace --to and its path with --overwrite --old-credentials. That deletes the snapshot's versions again.\n";
+        + "If you need only the newer key, replace --to and its path with --overwrite"
+        + " --old-credentials. This deletes the restored key versions.\n";
   }
 
   private String recover(List<String> paths, String options) {

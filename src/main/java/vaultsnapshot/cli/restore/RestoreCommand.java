@@ -67,14 +67,16 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
-    header = "Replace all data of a cluster, and lose all later work.",
+    header = "Replace all cluster data with a snapshot, losing later changes.",
     footer = {
       "  vault-snapshot restore newest --dry-run",
       "  vault-snapshot restore 2026-11-22T14:00Z",
       "  vault-snapshot restore backup.snap --copy --confirm test.example.com"
     },
     description =
-        "The command verifies the snapshot, asks for unseal keys, shows what will be lost, and asks for the cluster's host name. Then it backs up the present data, restores the snapshot, and prints the next steps.")
+        "Verifies the snapshot, prompts for unseal keys, shows what will be lost, and asks"
+            + " you to confirm with the cluster's host name. It then backs up the current data,"
+            + " restores the snapshot, and prints the next steps.")
 public final class RestoreCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -82,36 +84,40 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--new-cluster",
-      description = "Restore into a newly initialised node. Its data isn't backed up.")
+      description = "Restore into a newly initialized node, without backing up its data.")
   private boolean newCluster;
 
   @Option(
       names = "--copy",
-      description = "The snapshot's cluster still runs, and the copy must not disturb it.")
+      description =
+          "Restore as a copy that won't interfere with the source cluster, which is still"
+              + " running.")
   private boolean copy;
 
-  @Option(names = "--move", description = "The snapshot's cluster no longer runs.")
+  @Option(
+      names = "--move",
+      description = "Take over from the source cluster, which is no longer running.")
   private boolean move;
 
   @Option(
       names = "--no-backup",
-      description = "Don't back up the present data, for example of a test copy.")
+      description = "Skip the backup of the current data, for example on a test cluster.")
   private boolean noBackup;
 
   @Option(
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Confirm with the host name of the cluster, so that the command doesn't ask. CLUSTER_NAME"
-              + " works too if the snapshot was taken from this cluster.")
+          "Confirm without a prompt. HOST must match the cluster's host name. CLUSTER_NAME"
+              + " is also accepted if the snapshot was taken from this cluster.")
   private Optional<String> confirmed = Optional.empty();
 
-  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  @Option(names = "--dry-run", description = "Show the plan without changing anything.")
   private boolean dryRun;
 
   @Option(
       names = "--decrypt",
-      description = "Read the unseal keys for the plan's checks, also with --confirm.")
+      description = "Read the unseal keys to check the restore's impact, even with --confirm.")
   private boolean decrypt;
 
   @Option(
@@ -168,7 +174,9 @@ public final class RestoreCommand implements Callable<Integer> {
       UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, verified.unknownContent());
       UnknownContent.requireNone(
           UnknownContent.OF_CLUSTER,
-          target.seal().isFound() ? List.of() : List.of("seal records at another place"));
+          target.seal().isFound()
+              ? List.of()
+              : List.of("a seal configuration in an unknown location"));
       return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
     }
   }
@@ -210,7 +218,7 @@ public final class RestoreCommand implements Callable<Integer> {
         // The snapshot goes unchanged, and the backup or the server may need the disk space.
         decryption.release();
       }
-      return askAndRestore(cluster, snapshot, plan);
+      return askAndRestore(cluster, snapshot, plan, /* needsSpareKey= */ false);
     }
   }
 
@@ -273,7 +281,8 @@ public final class RestoreCommand implements Callable<Integer> {
     if (comparison.requiresDecision(known) && !context.terminal()) {
       throw HostConfirmation.refused(
           "--copy or --move",
-          "is missing. The snapshot comes from %s. Add --copy if that cluster still runs, or --move if it doesn't"
+          ("is missing. The snapshot comes from %s. Add --copy if that cluster is still"
+                  + " running, or --move if it isn't")
               .formatted(RestoreTexts.origin(snapshot, comparison)));
     }
     context.print(RestoreTexts.whyRewritten(comparison, known == OldCluster.RUNS));
@@ -292,11 +301,9 @@ public final class RestoreCommand implements Callable<Integer> {
                 comparison.target().plugins());
         Decrypted data = Decrypted.both(source, target);
         RestorePlan plan = plan(cluster, snapshot, comparison, oldCluster, rewritten, data);
-        int exitCode = askAndRestore(cluster, snapshot, plan);
-        if (!dryRun && unsealer.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey()) {
-          context.print(NextSteps.NEW_SPARE_KEY);
-        }
-        return exitCode;
+        boolean needsSpareKey =
+            unsealer.hasUsedSpareKey() && comparison.target().seal().allowsSpareKey();
+        return askAndRestore(cluster, snapshot, plan, needsSpareKey);
       }
     }
   }
@@ -323,7 +330,8 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /** Shows the plan, asks, backs up the present data, replaces it, and prints the next steps. */
-  private int askAndRestore(VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan)
+  private int askAndRestore(
+      VaultSession cluster, SelectedSnapshot snapshot, RestorePlan plan, boolean needsSpareKey)
       throws IOException, InterruptedException {
     ClusterComparison comparison = plan.comparison();
     Optional<String> clusterName = context.environment().text("CLUSTER_NAME");
@@ -358,25 +366,16 @@ public final class RestoreCommand implements Callable<Integer> {
       context.fail(StageTexts.effect(restore.effect()));
       if (restore.effect() != Effect.UNCHANGED) {
         DeclarationTexts.afterFailure(plan.review()).ifPresent(context::fail);
-        printRepair(plan, stored);
+        repairs(plan, stored).stream().flatMap(String::lines).forEach(context::print);
       }
       throw failure;
     }
+    // The repair commands can't be shortened, so they mustn't crowd out the lists.
     Folding folding =
         folding(
             Folding.RESULT_LINES,
-            each ->
-                NextSteps.after(plan, result, each)
-                    + ClientTexts.clients(plan.review().consequences(), each));
-    context.print(NextSteps.after(plan, result, folding).stripTrailing());
-    printRepair(plan, stored);
-    if (plan.oldCluster() != OldCluster.RUNS) {
-      plan.review()
-          .consequences()
-          .flatMap(found -> found.access().destroyAdvice())
-          .ifPresent(context::print);
-      printLines(ClientTexts.clients(plan.review().consequences(), folding));
-    }
+            each -> NextSteps.after(plan, result, List.of(), needsSpareKey, each));
+    context.print(NextSteps.after(plan, result, repairs(plan, stored), needsSpareKey, folding));
     boolean usesBucket =
         !(snapshot instanceof SnapshotFile)
             || context.environment().text("SNAPSHOT_BUCKET").isPresent();
@@ -399,18 +398,14 @@ public final class RestoreCommand implements Callable<Integer> {
     return listAll ? Folding.NONE : Folding.toFit(context.layouts().out(), lines, text);
   }
 
-  private void printRepair(RestorePlan plan, Optional<String> backup) {
+  private List<String> repairs(RestorePlan plan, Optional<String> backup) {
     Optional<Rotations> rotations = plan.review().consequences().map(Consequences::rotations);
-    if (rotations.isPresent() && backup.isPresent()) {
-      boolean inNamespace = !context.namespace().isEmpty();
-      printLines(
-          new RepairTexts(
-                  rotations.get(), plan.target().addressForCommands(), backup.get(), inNamespace)
-              .text());
+    if (rotations.isEmpty() || backup.isEmpty()) {
+      return List.of();
     }
-  }
-
-  private void printLines(String text) {
-    text.lines().forEach(context::print);
+    boolean inNamespace = !context.namespace().isEmpty();
+    return new RepairTexts(
+            rotations.get(), plan.target().addressForCommands(), backup.get(), inNamespace)
+        .steps();
   }
 }

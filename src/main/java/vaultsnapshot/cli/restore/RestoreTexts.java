@@ -77,7 +77,8 @@ public final class RestoreTexts {
             "Backup",
             backup
                 .map(data ->
-                    "The present data is first stored in %s, unless you add --no-backup."
+                    ("The current data will first be backed up to %s, unless you add"
+                            + " --no-backup.")
                         .formatted(data.location()))
                 .orElse("None"))
         + row(
@@ -109,11 +110,13 @@ public final class RestoreTexts {
     silent.clear();
     if (check.hasUntainted()) {
       silent.add(
-          "Install and register their plugins in the right versions, and restart the active node. Its log says more.");
+          "Install and register the correct plugin versions for these mounts, then restart"
+              + " the active node. See its log for details.");
     }
     if (check.hasTainted()) {
       silent.add(
-          "A tainted mount was being disabled or moved when the snapshot was taken. To get its data back, use 'recover' with an earlier snapshot.");
+          "A tainted mount was being disabled or moved when the snapshot was taken. To"
+              + " recover its data, run 'recover' with an earlier snapshot.");
     }
     String where =
         check.unchecked().contains("")
@@ -123,7 +126,8 @@ public final class RestoreTexts {
         + row("", silent.toArray(String[]::new))
         + (check.unchecked().isEmpty()
             ? ""
-            : "It wasn't checked whether the engines and login methods%s answer, because your token can't list them now.\n"
+            : ("The secrets engines and auth methods%s weren't checked, because your token"
+                    + " can't list them after the restore.\n")
                 .formatted(where));
   }
 
@@ -134,21 +138,25 @@ public final class RestoreTexts {
     String advice =
         broken.isEmpty()
             ? ""
-            : "The cluster refuses all tokens with these policies. Correct them, and write them again. To read their texts, use 'open' with the snapshot's own product and version.";
+            : "The cluster rejects all tokens with these policies. Fix the policies and"
+                + " write them again. To read them, run 'vault-snapshot open' with the product"
+                + " and version that took the snapshot.";
     return row("Broken", broken, folding)
         + row("", advice)
         + (check.complete()
             ? ""
-            : "Not all policies were checked, because your token can't read them now.\n");
+            : "Not all policies were checked, because your token can't read them after the"
+                + " restore.\n");
   }
 
   private static String kind(RestorePlan plan) {
     return switch (plan.oldCluster()) {
-      case RUNS -> "A copy, because the snapshot's cluster still runs.";
+      case RUNS -> "A copy, because the source cluster is still running.";
       case IS_GONE ->
           plan.comparison().source() == ClusterComparison.Source.TARGET
               ? ""
-              : "A move: this cluster takes over from the snapshot's cluster, which no longer runs.";
+              : "A move: this cluster takes over from the source cluster, which is no longer"
+                  + " running.";
       case UNKNOWN -> "";
     };
   }
@@ -167,7 +175,7 @@ public final class RestoreTexts {
     String all =
         comparison.target().contents().isEmpty()
             ? "No secrets, because this cluster is new."
-            : "All data of this cluster.";
+            : "All data in this cluster.";
     return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
         + "\n"
         + lostLogins(plan);
@@ -175,19 +183,23 @@ public final class RestoreTexts {
 
   private static String lostLogins(RestorePlan plan) {
     if (!plan.isRewritten()) {
-      return "The snapshot's keys, tokens and autopilot settings replace this cluster's own, also its root tokens if it has any.";
+      return "The snapshot's keys, tokens and autopilot settings will replace this cluster's"
+          + " own, including any root tokens.";
     }
     return plan.review().access().filter(Access::keepsRootTokens).isPresent()
-        ? "This cluster's root tokens stay valid. All its other tokens and logins end, unless the snapshot has them."
-        : "All tokens and logins of this cluster end, unless the snapshot has them.";
+        ? "This cluster's root tokens stay valid. All its other tokens and credentials will"
+            + " stop working, unless they are in the snapshot."
+        : "All of this cluster's tokens and credentials will stop working, unless they are"
+            + " in the snapshot.";
   }
 
   /** Returns what is true of each restore, for a plan that can't name the paths. */
   private static String lostUnseen(TargetCluster target) {
     return (target.contents().hasNoEngines()
             ? ""
-            : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault never deletes their database and cloud users.\n")
-        + "Tokens and secret IDs that were revoked since the snapshot work again.";
+            : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault"
+                + " will never delete their database and cloud users.\n")
+        + "Tokens and secret IDs that were revoked after the snapshot will be valid again.";
   }
 
   private static String unchecked(RestorePlan plan, boolean hasBackup) {
@@ -198,13 +210,18 @@ public final class RestoreTexts {
     }
     boolean hasPresentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
     return (hasPresentData
-            ? "Who gets in again: all that was revoked, deleted or restricted since the snapshot.\n"
+            ? "Who regains access. Any access that was revoked, deleted or restricted since"
+                + " the snapshot will be restored.\n"
             : "")
-        + "Whether keys or passwords were rotated since the snapshot. Newer ciphertexts then can't be read, and Vault can't log in to its databases."
-        + (hasPresentData && !hasBackup ? " With --no-backup, these are lost for good." : "")
+        + "Whether keys or passwords were rotated since the snapshot. If so, Vault won't be"
+        + " able to decrypt newer ciphertexts or log in to its databases."
+        + (hasPresentData && !hasBackup
+            ? " With --no-backup, the newer keys and passwords will be permanently lost."
+            : "")
         + (review.consequences().isPresent()
             ? ""
-            : "\nWhich tokens and leases come back expired. Vault deletes their database and cloud users at once.")
+            : "\nWhich tokens and leases will be restored as expired. Vault will immediately"
+                + " delete their database and cloud users.")
         + "\n"
         + reason;
   }
@@ -213,18 +230,21 @@ public final class RestoreTexts {
     if (!access.tokenEnds()) {
       return "";
     }
-    String ends = "The token that you are using ends with the restore.";
+    String ends = "Your current token will stop working after the restore.";
     if (access.logins().isEmpty()) {
-      return ends + " Make sure that you have a login from the snapshot's time.";
+      return ends
+          + " Make sure that you have credentials that were valid when the snapshot was"
+          + " taken.";
     }
     List<String> logins = access.logins().get();
     if (logins.isEmpty()) {
-      return ends + " The snapshot has no login method and no root token.";
+      return ends + " The snapshot has no auth method and no root token.";
     }
     return ends
         + (access.keepsRootTokens()
-            ? " Afterwards, you need a root token of this cluster, or one of the snapshot's logins: "
-            : " Afterwards, you need one of the snapshot's logins: ")
+            ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
+                + " from the snapshot: "
+            : " To log in afterwards, use one of these from the snapshot: ")
         + Printable.line(String.join(", ", logins));
   }
 
@@ -234,7 +254,8 @@ public final class RestoreTexts {
     if (shared.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
       return "";
     }
-    return "These nodes share one api_addr, so the command can't unseal each. If they seal themselves during the restore, unseal each at its own address: "
+    return "These nodes share one api_addr, so the CLI can't unseal them individually."
+        + " If they seal themselves during the restore, unseal each at its own address: "
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
   }
 
@@ -243,7 +264,10 @@ public final class RestoreTexts {
    */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
-        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and static roles. It deletes their database and cloud users, and changes their passwords.\nIf the snapshot's cluster still runs, add --copy. If it doesn't, add --move."
+        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and"
+            + " static roles. It will delete the leases' database and cloud users, and rotate"
+            + " the roles' passwords.\nIf the source cluster is still running, add --copy."
+            + " Otherwise, add --move."
         : "";
   }
 
@@ -260,7 +284,9 @@ public final class RestoreTexts {
     }
     String nodes = String.join(", ", comparison.meta().nodes());
     if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
-      return "The snapshot was taken on other nodes: %s.\nIf you haven't replaced the nodes since, one cluster is a copy of the other. Check VAULT_ADDR."
+      return ("The snapshot was taken on other nodes: %s.\nUnless you have replaced the nodes"
+              + " since then, this is a different cluster, and one of the two was cloned from"
+              + " the other. Check VAULT_ADDR.")
           .formatted(nodes);
     }
     if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
@@ -283,12 +309,14 @@ public final class RestoreTexts {
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
-          ? "If the snapshot's nodes still run, stop them first. Otherwise, this cluster's standbys contact them, and then leave this cluster."
+          ? "If the source cluster's nodes are still running, stop them first. Otherwise,"
+              + " this cluster's standbys will contact them and then leave this cluster."
           : "";
     }
     return comparison.target().plugins().isKnown()
         ? ""
-        : "Engines and login methods only work if this cluster has their plugins. To check this, your token needs: "
+        : "Secrets engines and auth methods only work if this cluster has their plugins. To"
+            + " check for missing plugins, your token needs: "
             + PluginCatalog.POLICY;
   }
 
@@ -301,9 +329,9 @@ public final class RestoreTexts {
             : "another cluster that had the same node addresses as this one";
     return """
     The snapshot comes from %s.
-      yes  This cluster becomes a copy. It gets no leases, expiring tokens, static roles or audit devices, so that it can't disturb the original.
+      yes  This cluster becomes a copy. It gets no leases, expiring tokens, static roles or audit devices, so it can't interfere with the source cluster.
       no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
-    Does that cluster still run? (y/n): \
+    Is that cluster still running? (y/n): \
     """
         .formatted(origin);
   }
@@ -333,13 +361,15 @@ public final class RestoreTexts {
       return "";
     }
     if (!seal.isFound()) {
-      return "The command can't find the snapshot's seal. Give each node the seal of the snapshot's cluster, and unseal it as you did there.";
+      return "The snapshot's seal type couldn't be determined. Configure each node with the"
+          + " source cluster's seal, and unseal it the same way.";
     }
     if (seal.isShamir()) {
       return "Remove the seal '%s' from each node's configuration.".formatted(present.type());
     }
     return present.type().equals(seal.type())
-        ? "Make sure that the key %s still exists and that each node may use it."
+        ? ("Make sure that the key %s still exists and that each node has permission to use"
+                + " it.")
             .formatted(seal.keyName())
         : "Set the seal '%s' with the key %s in each node's configuration."
             .formatted(seal.type(), seal.keyName());
@@ -357,7 +387,9 @@ public final class RestoreTexts {
                   : "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore.";
         };
     return why
-        + " The command rewrites the snapshot, so that this cluster keeps its present seal, and its root tokens if it has any. This needs the keys of both seals.";
+        + " The snapshot will be rewritten so that this cluster keeps its current seal and"
+        + " any root tokens. This requires the keys for both the snapshot's seal and the"
+        + " cluster's.";
   }
 
   private static String age(Instant time) {

@@ -16,15 +16,19 @@ public final class StageTexts {
   /** Returns the line for a step. */
   public static String stage(Stage stage) {
     return switch (stage) {
-      case PAUSING -> "Pausing the clients. If this command is killed, run: " + END;
+      case PAUSING ->
+          "Pausing client requests (downtime starts now). If this command is killed, run: " + END;
       case REPEATING -> "A client was active during the pause. Taking another snapshot.";
       case SENDING -> "Restoring. Don't interrupt this.";
-      case APPLYING -> "The node accepted the snapshot. Waiting until it has applied it.";
-      case ENDING_PAUSE -> "Ending the pause.";
+      case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
+      case ENDING_PAUSE -> "Resuming client requests.";
       case WAITING_FOR_NODE ->
-          "The pause can't be ended until a node is active. Waiting for up to 5 minutes.";
+          "Client requests can't be resumed until a node is active. Waiting for up to 5"
+              + " minutes.";
       case ENDING_PAUSE_FIRST ->
-          "The clients are still paused. Trying to end the pause first. If that fails, run: " + END;
+          "Client requests are still paused. Trying to resume them first. If that"
+              + " fails, run: "
+              + END;
     };
   }
 
@@ -35,7 +39,8 @@ public final class StageTexts {
       case UNCLEAR ->
           "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log before you run the command again.";
       case ACCEPTED ->
-          "The node accepted the snapshot and replaces the cluster's data. The node's log shows when this is done.";
+          "The node accepted the snapshot and is replacing the cluster's data. The node's"
+              + " log shows when this is done.";
       case APPLIED -> "The cluster has the restored data.";
     };
   }
@@ -43,23 +48,27 @@ public final class StageTexts {
   /** Says whether the clients are paused, and how to end that. */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "The clients are still paused, because the command can't set these rate limits back. Read and delete each, and create your own limits again. Then check rate_limit_exempt_paths in sys/quotas/config."
+      return "Client requests are still paused, because these rate limit quotas couldn't be"
+          + " reset. Read and delete each one, and recreate your own quotas. Then check"
+          + " rate_limit_exempt_paths in sys/quotas/config."
           + state.stuckLimits().stream()
               .map(Printable::shellWord)
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "The pause has ended, but the old rates of these limits were no longer stored. They limit nobody until you set them again:"
+      return "The pause has ended, but the original rates of these rate limit quotas"
+          + " were lost. The quotas have no effect until you set their rates again:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());
     }
     return switch (state.clients()) {
-      case NOT_PAUSED -> "The clients were not paused.";
+      case NOT_PAUSED -> "Client requests were not paused.";
       case PAUSE_ENDED -> "The pause has ended.";
       case MAY_BE_PAUSED ->
-          "The clients may still be paused. When a node is active, log in as an administrator and run: "
+          "Client requests may still be paused. When a node is active, log in as an"
+              + " administrator and run: "
               + END;
     };
   }
@@ -71,7 +80,7 @@ public final class StageTexts {
                 : "-namespace=" + Printable.shellWord(namespace.parent()) + " ")
             + Printable.shellWord(namespace.name());
     return """
-    After the restore, %s won't answer until you seal %s and unseal it with its own keys:
+    After the restore, %s will be unavailable until you seal %s and unseal it with its own keys:
       bao namespace seal %s
       bao namespace unseal %s\
     """

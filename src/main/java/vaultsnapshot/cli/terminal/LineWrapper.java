@@ -17,7 +17,7 @@ final class LineWrapper {
    * plan's label of nine letters has only one blank behind it.
    */
   private static final Pattern LEAD =
-      Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\. |[A-Z][a-z]{8} (?=[A-Z])|");
+      Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\d?\\. |[A-Z][a-z]{8} (?=[A-Z])|");
 
   /** A command ends with its line, or with its closing quote. */
   private static final String COMMAND =

@@ -131,7 +131,9 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          "A 'recover' or 'undo' that %s began at %s hasn't ended its pause. Nothing was changed. If that command no longer runs, run: vault-snapshot end-pause"
+          ("Client requests are still paused by a 'recover' or 'undo' that %s started at"
+                  + " %s. Nothing was changed. If that command is no longer running, run:"
+                  + " vault-snapshot end-pause")
               .formatted(pause.get().by(), pause.get().since()));
     }
   }
@@ -147,14 +149,17 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // The restore notices its end by a mark in the cubbyhole.
     if (Json.text(token, "type").equals(Optional.of("batch"))) {
       throw new ExplainedException(
-          "Your token is a batch token. It has no cubbyhole, which the pause needs. Use a service token: log in with a role or user whose token_type is 'service'.");
+          "Your token is a batch token, so it has no cubbyhole, which is required to pause"
+              + " client requests. Use a service token: log in with a role or user whose"
+              + " token_type is 'service'.");
     }
     TokenStatus status = TokenStatus.read(token);
     if (status.isLimited()
         || (status.expires()
             && Json.wholeNumber(token, "ttl").orElse(0L) < MIN_TOKEN_LIFE.toSeconds())) {
       throw new ExplainedException(
-          "Your token could expire while the clients are paused. Use one that works for %d more minutes, without a limit of uses."
+          ("Your token could expire while client requests are paused. Use a token with at"
+                  + " least %d minutes of TTL left and no use limit.")
               .formatted(MIN_TOKEN_LIFE.toMinutes()));
     }
     require(cluster, "update", "sys/storage/raft/snapshot");
@@ -190,7 +195,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
     if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
-          "The clients can't be paused, because Vault didn't store the exempt paths in %s. Vault 1.5 ignores them. Upgrade Vault."
+          ("Client requests can't be paused, because Vault didn't store the exempt paths in"
+                  + " %s. Vault 1.5 ignores that setting. Upgrade Vault.")
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {
@@ -205,7 +211,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
         RateLimits.write(api, limit.getKey(), limit.getValue());
       } catch (VaultException refused) {
         throw new ExplainedException(
-            "The pause can't lower %s: %s"
+            "Failed to lower the rate limit quota %s to pause client requests: %s"
                 .formatted(Printable.line(limit.getKey()), refused.getMessage()),
             refused);
       }
@@ -247,7 +253,8 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (!isIntact || !others.isEmpty()) {
       throw new ExplainedException(
-          "Somebody has changed a rate limit quota during the pause, or has ended the pause. That change stays. Run this command again.");
+          "Someone changed a rate limit quota while client requests were paused, or ended"
+              + " the pause. Their change was kept. Run this command again.");
     }
   }
 

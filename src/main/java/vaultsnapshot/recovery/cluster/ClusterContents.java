@@ -45,7 +45,7 @@ public record ClusterContents(
     Optional<JsonObject> policies = cluster.read(VaultOperation.POLICIES);
     Map<String, List<String>> names = new LinkedHashMap<>();
     names.put(ENGINES, ownMounts(engines));
-    names.put("login methods", ownMounts(Json.object(mounts, "auth").orElseGet(JsonObject::new)));
+    names.put("auth methods", ownMounts(Json.object(mounts, "auth").orElseGet(JsonObject::new)));
     names.put(
         "policies",
         keys(policies).stream().filter(name -> !DEFAULT_POLICIES.contains(name)).toList());
@@ -73,7 +73,7 @@ public record ClusterContents(
             .map(kind -> kind.getKey() + " " + shorten(kind.getValue()))
             .collect(Collectors.joining("; "));
     if (known.isEmpty()) {
-      return complete ? "nothing" : "unknown, because your token may not list it";
+      return complete ? "nothing" : "unknown, because your token lacks permission to list it";
     }
     return known;
   }

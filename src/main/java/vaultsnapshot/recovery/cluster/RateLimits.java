@@ -26,7 +26,8 @@ public record RateLimits(JsonObject config, Map<String, JsonObject> limits) {
         api.read(CONFIG)
             .orElseThrow(() ->
                 new ExplainedException(
-                    "The clients can't be paused, because Vault has rate limits only since version 1.5."));
+                    "Client requests can't be paused, because that requires rate limit"
+                        + " quotas (Vault 1.5 or later)."));
     return new RateLimits(config, readLimits(api, listLimits(api)));
   }
 

@@ -63,7 +63,9 @@ public record RunningRequests(VaultSession cluster, Polling polling) {
     while (!keepRunning(running).isEmpty()) {
       if (polling.clock().instant().isAfter(deadline)) {
         throw new ExplainedException(
-            "These requests didn't end within %d s, and the restore would have to wait for them: %s. End them, for example each 'vault monitor' or 'vault debug', and run the command again."
+            ("These in-flight requests didn't finish within %d s and would block the"
+                    + " restore: %s. Stop them (for example, any 'vault monitor' or 'vault debug'),"
+                    + " and run the command again.")
                 .formatted(LIMIT.toSeconds(), String.join(", ", names(running))));
       }
       polling.pause().pause(Duration.ofMillis(200));

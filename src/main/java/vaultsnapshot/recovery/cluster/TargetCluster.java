@@ -112,16 +112,20 @@ public record TargetCluster(
   public void requireNew() throws InvalidInputException {
     if (!standbys.isEmpty()) {
       throw notNew(
-          "belongs to a cluster of %s nodes. Initialise one node with an empty data directory and restore into it. Then let the other nodes join"
+          ("belongs to a cluster of %s nodes, but --new-cluster requires a single node."
+                  + " Initialize one node with an empty data directory and restore into it. Then"
+                  + " join the other nodes")
               .formatted(addresses().size()));
     }
     if (!contents.complete()) {
       throw notNew(
-          "may be in use, because your token can't list its policies. Use the root token that 'vault operator init' printed");
+          "may be in use: your token can't list its policies to confirm that it is new."
+              + " Use the root token that 'vault operator init' printed");
     }
     if (!contents.isEmpty()) {
       throw notNew(
-          "isn't new, and --new-cluster takes no backup. It has %s. Check VAULT_ADDR. To replace this cluster, leave out --new-cluster"
+          ("isn't new, and --new-cluster would overwrite it without a backup. It has %s."
+                  + " Check VAULT_ADDR. To replace this cluster's data, omit --new-cluster")
               .formatted(contents.describe()));
     }
   }

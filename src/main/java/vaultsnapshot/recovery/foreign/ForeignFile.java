@@ -62,8 +62,8 @@ public final class ForeignFile {
   private String steps(Diagnosis found, List<String> filters) {
     String steps =
         found.kind() == Kind.SNAPSHOT
-            ? "To get the snapshot out, run this, and use the new file:"
-            : "To get its content, run this, and try the new file:";
+            ? "To extract the snapshot, run this command and use the new file:"
+            : "To extract its contents, run this command and try the new file:";
     String input = Printable.shellWord(location);
     if (location.startsWith("s3://")) {
       String copy = freeName("packed", folder) + ".snap";

@@ -17,11 +17,11 @@ import java.util.zip.GZIPInputStream;
 enum Format {
   TERMINAL(
       "(?=" + Format.TEXT + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
-      "a terminal's output, as of 'ssh -t' or 'kubectl exec -t', with changed line ends",
+      "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
       Kind.PACKED),
   CONSUL(
       "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
-      "a snapshot of Consul",
+      "a Consul snapshot",
       Kind.UNUSABLE,
       "If Consul was Vault's storage, restore it with 'consul snapshot restore'."),
   SNAPSHOT(
@@ -31,7 +31,7 @@ enum Format {
   GZIP("\\x1f\\x8b", "a gzip file", Kind.PACKED),
   ENCRYPTED_ZIP(
       "PK\\x03\\x04..[\\x01\\x03\\x09\\x0b]",
-      "a zip archive with a password",
+      "a password-protected zip archive",
       Kind.ENCRYPTED,
       "Unpack it."),
   ZIP("PK\\x03\\x04", "a zip archive", Kind.PACKED),
@@ -55,28 +55,30 @@ enum Format {
       ".{16}\\xed\\xda\\x0c\\xed",
       "a BoltDB database, such as a node's vault.db or raft.db",
       Kind.UNUSABLE,
-      "Vault can't restore it. If you have the node's whole data folder, follow docs/outage/quorum-lost.md."),
+      "Vault can't restore it. If you have the node's whole data directory, follow"
+          + " docs/outage/quorum-lost.md."),
   // Without the loopback, gpg can't ask for a passphrase while it reads from standard input.
   GPG(
       "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
-      "data that gpg has encrypted",
+      "data encrypted with gpg",
       Kind.ENCRYPTED,
       "",
       "gpg --pinentry-mode loopback --decrypt"),
   // The file has neither the cipher nor the way from the password to the key.
   OPENSSL(
       "Salted__",
-      "data that 'openssl enc' has encrypted",
+      "data encrypted with 'openssl enc'",
       Kind.ENCRYPTED,
-      "To decrypt it, add -d to the command that has encrypted it. Keep its cipher and its options, such as -a, -pbkdf2, -iter and -md."),
+      "To decrypt it, add -d to the command that encrypted it. Use the same cipher and"
+          + " options, such as -a, -pbkdf2, -iter and -md."),
   CMS(
       "-----BEGIN (CMS|PKCS7)|MIME-Version:.*pkcs7-mime|0.{1,5}\\x06\\x09\\*\\x86H\\x86\\xf7\\r\\x01\\x07\\x03",
-      "data that 'openssl smime' or 'openssl cms' has encrypted",
+      "data encrypted with 'openssl smime' or 'openssl cms'",
       Kind.ENCRYPTED,
-      "Decrypt it with that command's option -decrypt and your private key."),
+      "Decrypt it with that command's -decrypt option and your private key."),
   AGE(
       "age-encryption\\.org/|-----BEGIN AGE ENCRYPTED",
-      "data that age has encrypted",
+      "data encrypted with age",
       Kind.ENCRYPTED,
       "Decrypt it with 'age --decrypt', and your identity file or passphrase."),
   // The second byte of a gzip file isn't ASCII, so each encoding changes it.
@@ -84,23 +86,26 @@ enum Format {
       "(\\xef\\xbb\\xbf)?\\x1f(\\?|[\\xc2-\\xef][\\x80-\\xbf]{1,2})\\x08|(\\xff\\xfe)?\\x1f\\x00..\\x08\\x00",
       "a gzip file that was saved as text, for example by PowerShell's '>'",
       Kind.UNUSABLE,
-      "That usually loses data for good. Copy the original again as a binary file, or use another snapshot."),
+      "This usually corrupts the file permanently. Copy the original again as a binary"
+          + " file, or use another snapshot."),
   AFTER_TEXT(
-      Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a program's output with text in front", Kind.PACKED),
+      Format.TEXT + "++(?=\\x1f\\x8b\\x08)",
+      "program output with extra text at the start",
+      Kind.PACKED),
   // PowerShell writes UTF-16, which has a zero after each of these characters.
   BASE64(
       Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
       "base64 text",
       Kind.PACKED),
-  EMPTY("\\z", "empty", Kind.OTHER, "The program that wrote it has probably failed."),
+  EMPTY("\\z", "empty", Kind.OTHER, "The program that wrote it probably failed."),
   JSON(
       Format.MARK + "\\s*[{\\[][\\s\\x00]*[\"{]",
-      "JSON, such as an error message that curl has saved, or an export of secrets",
+      "JSON, such as an error response saved by curl, or an export of secrets",
       Kind.OTHER,
       Format.READ_IT),
   HTML(
       Format.MARK + "\\s*<\\x00?[!?A-Za-z]",
-      "HTML or XML, such as a login page or an error message of S3",
+      "HTML or XML, such as a login page or an S3 error response",
       Kind.OTHER,
       Format.READ_IT),
   PLAIN_TEXT(Format.TEXT + "++\\z", "text, such as an error message", Kind.OTHER, Format.READ_IT),
@@ -108,7 +113,8 @@ enum Format {
       "",
       "data in an unknown format",
       Kind.OTHER,
-      "If your backup script has encrypted or packed it, undo that. Otherwise it is damaged, or isn't a snapshot.");
+      "If your backup script encrypted or compressed it, decrypt or decompress it first."
+          + " Otherwise, it is damaged or isn't a snapshot.");
 
   /** Has a snapshot's {@code meta.json}, which is shorter than 8 KiB, and what follows it. */
   static final int START_BYTES = 16 << 10;
@@ -121,7 +127,7 @@ enum Format {
   /** The byte order mark of UTF-8 or UTF-16, if there is one. */
   private static final String MARK = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
 
-  private static final String READ_IT = "Read it to see what it is.";
+  private static final String READ_IT = "Open the file to see what it contains.";
 
   /** Another gzip file, or a tar archive that doesn't begin like a snapshot. */
   private static final Pattern REPACKED_IN_GZIP =

@@ -104,9 +104,7 @@ record Layers(String newFolder) {
     } catch (DamagedArchiveException damaged) {
       OptionalLong end = damaged.completeBytes();
       return end.isPresent()
-          ? Diagnosis.SNAPSHOT
-              .named("with other bytes after it")
-              .after("head -c " + end.getAsLong())
+          ? Diagnosis.SNAPSHOT.named("followed by extra bytes").after("head -c " + end.getAsLong())
           : Diagnosis.withoutCommand("a snapshot", Kind.UNUSABLE, Failures.sentence(damaged));
     }
   }

@@ -80,10 +80,7 @@ public final class ProductOptions {
               POLICY,
               "allowed_parameters for the values in a list",
               policy(PolicyText::allowsValues)),
-          breaks(
-              POLICY,
-              "control_group as a word without effect",
-              policy(text -> text.has("control_group"))),
+          breaks(POLICY, "ignoring control_group", policy(text -> text.has("control_group"))),
           breaks(PKI_ROLE, "'*' in the values of templates", ProductOptions::hasPkiTemplate),
           breaks(SSH, "',' and '*' in the values of templates", ProductOptions::hasSshTemplate),
           breaks(
@@ -147,7 +144,7 @@ public final class ProductOptions {
           widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
           widens(
               POLICY,
-              "allowed_parameters that refuse lists of their values",
+              "rejecting a list of allowed values in allowed_parameters",
               policy(PolicyText::allowsValues)),
           widens(POLICY, "OpenBao's order of wildcard rules for 'list'", listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));

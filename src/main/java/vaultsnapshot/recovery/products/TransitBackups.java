@@ -63,7 +63,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
       throws IOException {
     if (forOpenBao != fromOpenBao && !convert(key, forOpenBao)) {
       throw new ExplainedException(
-          "%s has no keys of this type.".formatted(forOpenBao ? "OpenBao" : "Vault"));
+          "%s doesn't support this key type.".formatted(forOpenBao ? "OpenBao" : "Vault"));
     }
     JsonObject backup = Json.of("policy", key);
     if (archive.isPresent()) {

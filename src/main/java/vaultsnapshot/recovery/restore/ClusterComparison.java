@@ -107,15 +107,18 @@ public record ClusterComparison(
   public void requirePossible() throws ExplainedException {
     if (newCluster && source() != Source.OTHER_CLUSTER) {
       throw target.notNew(
-          "isn't new: the snapshot was taken from this cluster. Leave out --new-cluster");
+          "isn't new: the snapshot was taken from this cluster. Omit --new-cluster");
     }
     if (newCluster && changesProduct() && !target.openBao()) {
       throw target.notNew(
-          "runs Vault, which would start without OpenBao's engines. Leave out --new-cluster and use --move, so that the command converts the data");
+          "runs Vault, which would start without the OpenBao snapshot's secrets engines."
+              + " To convert the data, use --move instead of --new-cluster");
     }
     if (!newCluster && changesProduct() && !target.plugins().isKnown()) {
       throw new ExplainedException(
-          "Vault and OpenBao have different plugins, and your token may not list those of this cluster. The cluster was not changed. Add this to the token's policy: "
+          "Vault and OpenBao have different plugins, and your token lacks permission to"
+              + " read this cluster's plugin catalog. The cluster was not changed. Add this to"
+              + " the token's policy: "
               + PluginCatalog.POLICY);
     }
   }
@@ -132,7 +135,8 @@ public record ClusterComparison(
     if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
       throw new InvalidInputException(
           "--copy",
-          "the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that becomes the copy, or to a new one. The cluster was not changed."
+          ("the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that"
+                  + " should receive the copy, or to a new cluster. The cluster was not changed.")
               .formatted(target.address()));
     }
   }

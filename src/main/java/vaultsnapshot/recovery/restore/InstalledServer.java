@@ -50,7 +50,7 @@ public record InstalledServer(Path program, ServerVersion version) {
     }
     String found =
         all.isEmpty()
-            ? "there is no program 'vault' or 'bao' on your PATH"
+            ? "neither 'vault' nor 'bao' is on your PATH"
             : "%s is %s".formatted(all.getFirst().program, all.getFirst().version);
     throw new ExplainedException(
         "The snapshot comes from %s, but %s. Install %s."

@@ -40,7 +40,9 @@ final class MountTableCheck {
     }
     if (table.isNew() && limit.isPresent() && table.bytes() > limit.get()) {
       throw new ExplainedException(
-          "The list of engines or login methods would have %,d bytes, but this Vault stores at most %,d in one entry. The cluster was not changed. Set max_entry_size = %d in the storage block of each node, and restart the nodes."
+          ("The mount table would be %,d bytes, but this Vault limits a storage entry to"
+                  + " %,d. The cluster was not changed. Set max_entry_size = %d in the storage block"
+                  + " of each node, and restart the nodes.")
               .formatted(table.bytes(), limit.get(), 2L * table.bytes()));
     }
     return Optional.of(new TargetWarning.LargeMountTable(table.bytes(), limit));

@@ -200,14 +200,17 @@ public final class Restore {
     if (other.isPresent()) {
       effect = Effect.UNCHANGED;
       throw new ExplainedException(
-          "%s couldn't apply the snapshot. Its log says why, for example 'no space left on device'. The cluster still has its old data, and %s is active now. Fix the cause, restart and unseal the failed node, and run the command again."
+          ("%s couldn't apply the snapshot. Check its log for the cause, such as 'no space"
+                  + " left on device'. The cluster still has its old data, and %s is active now. Fix"
+                  + " the cause, restart and unseal the failed node, and run the command again.")
               .formatted(target.address(), Printable.line(other.get())));
     }
     // With auto-unseal, a node that fails can be active again before any check sees it sealed.
     if (late) {
       effect = sealedItself ? Effect.UNCHANGED : Effect.UNCLEAR;
       throw new ExplainedException(
-          "%s accepted the snapshot, but the cluster still answers with its old data. The node's log says why, for example 'no space left on device'."
+          ("%s accepted the snapshot, but the cluster is still serving its old data. Check"
+                  + " the node's log for the cause, such as 'no space left on device'.")
               .formatted(target.address()));
     }
     return false;
@@ -235,7 +238,9 @@ public final class Restore {
       }
       effect = Effect.UNCLEAR;
       throw new ExplainedException(
-          "The node is active, but refuses requests: %s. This happens if no audit device can write, for example because its collector isn't running. Fix that, and check the data."
+          ("The node is active, but rejects requests: %s. This happens when Vault can't"
+                  + " write to any audit device, for example because the log collector is down. Fix"
+                  + " the audit device, then check the data.")
               .formatted(failure.getMessage()),
           failure);
     }
@@ -268,7 +273,9 @@ public final class Restore {
           return activeNodeHasNewData(true);
         })) {
       throw new ExplainedException(
-          "%s took the snapshot, but no node is active yet. Restart the nodes, and unseal them with the cluster's own keys. If that doesn't help, their logs say why, for example an audit device that can't write its file."
+          ("%s accepted the snapshot, but no node is active yet. Restart the nodes, and"
+                  + " unseal them with the cluster's own keys. If that doesn't help, check their"
+                  + " logs for the cause, such as an audit device that can't write its file.")
               .formatted(target.address()));
     }
   }
@@ -318,7 +325,9 @@ public final class Restore {
       return;
     }
     throw new ExplainedException(
-        "%s sealed itself while it applied the snapshot, and no other node is active. Its log says why, for example an audit device that it can't set up, a lost leadership, or a full disk. Fix the cause, restart and unseal all nodes, and check the data."
+        ("%s sealed itself while applying the snapshot, and no other node is active. Check"
+                + " its log for the cause, such as a failed audit device, lost leadership, or a full"
+                + " disk. Fix the cause, restart and unseal all nodes, and check the data.")
             .formatted(target.address()));
   }
 }

@@ -86,13 +86,14 @@ public record RestorePlan(
             : Optional.empty();
     if (devices.isEmpty()) {
       return Optional.of(
-          "Each node must be able to write to the snapshot's audit devices, or Vault answers no request.");
+          "Each node must be able to write to the snapshot's audit devices, or Vault will"
+              + " reject all requests.");
     }
     return devices
         .filter(all -> !all.isEmpty())
         .map(all ->
             AuditDevices.NEEDED
-                + ", if the snapshot has the same as the cluster now: "
+                + " (assuming that the snapshot has the cluster's current devices): "
                 + all.keySet().stream()
                     .map(path -> AuditDevices.describe(Json.objectOrEmpty(all, path)))
                     .collect(Collectors.joining(", ")));

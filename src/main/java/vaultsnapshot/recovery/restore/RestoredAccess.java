@@ -70,12 +70,11 @@ final class RestoredAccess {
       return List.of("its changes are unknown, because it has its own unseal keys");
     }
     if (change.kind() == Change.Kind.ADDED) {
-      return List.of(
-          item.source().type().isOnlyByName() ? "its revocation is lifted" : "is removed");
+      return List.of(item.source().type().isOnlyByName() ? "is no longer revoked" : "is removed");
     }
     List<String> steps = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
-      steps.add(change.createdAgain() ? "the original comes back" : "comes back");
+      steps.add(change.createdAgain() ? "is replaced by the original" : "is recreated");
       if (item.source().type().form() == RecordType.Form.IDENTITIES) {
         steps.addAll(linksOf(item));
         return steps;

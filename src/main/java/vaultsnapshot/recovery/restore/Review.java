@@ -84,7 +84,9 @@ public record Review(
     }
     // New checksums would make a forged snapshot look like one of the cluster.
     if (!snapshot.get().isAuthentic()) {
-      checks.add("The snapshot can't be checked for forgery, so the command doesn't change it.");
+      checks.add(
+          "The snapshot can't be checked for tampering, so it will be restored without"
+              + " modifications.");
       return Optional.empty();
     }
     return checks.attempt(() -> plain.fittedTo(declared.get(), snapshot.get()));

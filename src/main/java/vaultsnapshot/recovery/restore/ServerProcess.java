@@ -98,7 +98,7 @@ final class ServerProcess implements AutoCloseable {
   void requireRunning() throws ExplainedException, InterruptedException {
     if (!logReader.isAlive()) {
       Thread.sleep(INTERRUPT_DELAY);
-      throw new ExplainedException("The temporary server ended. Its last messages:\n" + endOfLog());
+      throw new ExplainedException("The temporary server exited. Last log lines:\n" + endOfLog());
     }
   }
 

@@ -51,7 +51,8 @@ public final class TargetCheck {
     String path = "sys/storage/raft/snapshot" + (force ? "-force" : "");
     if (!Task.unlessRefused(() -> cluster.may("update", path)).orElse(true)) {
       throw new ExplainedException(
-          "Your token may not restore. The cluster was not changed. Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }"
+          ("Your token lacks permission to restore snapshots. The cluster was not changed."
+                  + " Add this to the token's policy: path \"%s\" { capabilities = [\"update\"] }")
               .formatted(path));
     }
   }
@@ -63,7 +64,9 @@ public final class TargetCheck {
         && !target.standbys().isEmpty()
         && cluster.vault().alternatesWithStandbys(cluster.node())) {
       throw new ExplainedException(
-          "%s passes requests to standbys too, and a standby that gets a snapshot seals itself. The cluster was not changed. %s. Or set VAULT_ADDR to the active node's own address."
+          ("%s also routes requests to standbys, and a standby that receives a snapshot"
+                  + " seals itself. The cluster was not changed. %s. Or set VAULT_ADDR to the active"
+                  + " node's own address.")
               .formatted(cluster.node().address(), VaultErrorHints.BALANCER));
     }
   }

@@ -96,7 +96,8 @@ public final class TemporaryServer implements AutoCloseable {
       // Another user's program can take the port before the server does.
       if (!vault.system().sealStatus(address).clusterName().equals(name)) {
         throw new ExplainedException(
-            "Another server answers at %s, so the snapshot wasn't sent. Run the command again."
+            ("Another server is listening at %s, so the snapshot wasn't sent. Run the"
+                    + " command again.")
                 .formatted(address));
       }
       VaultSession session = vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken()));
@@ -150,7 +151,7 @@ public final class TemporaryServer implements AutoCloseable {
         };
     if (!Polling.REAL_TIME.until(START_TIMEOUT, runningAndReady)) {
       throw new ExplainedException(
-          "The temporary server isn't ready after %d s. Its last messages:\n%s"
+          "The temporary server isn't ready after %d s. Last log lines:\n%s"
               .formatted(START_TIMEOUT.toSeconds(), process.endOfLog()));
     }
   }
@@ -183,7 +184,7 @@ public final class TemporaryServer implements AutoCloseable {
         process.requireRunning();
         // The failure's own message says what to do with a cluster.
         throw new ExplainedException(
-            "The temporary server couldn't load the snapshot. Its last messages:\n"
+            "The temporary server couldn't load the snapshot. Last log lines:\n"
                 + process.endOfLog(),
             failure);
       }
@@ -195,7 +196,8 @@ public final class TemporaryServer implements AutoCloseable {
     long usable = folder.toFile().getUsableSpace();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small: the temporary server needs %s there, but only %s are free. Set TMPDIR to another folder."
+          ("Not enough space in %s: the temporary server needs %s, but only %s is free. Set"
+                  + " TMPDIR to another directory.")
               .formatted(folder, Amounts.size((long) needed), Amounts.size(usable)));
     }
   }

@@ -184,7 +184,9 @@ public final class Namespace {
       return Optional.empty();
     }
     return Optional.of(
-        "%s was being disabled or moved when the snapshot was taken, so its data can be incomplete. Choose an earlier snapshot with --snapshot, or type the paths of single items."
+        ("%s was being disabled or moved when the snapshot was taken, so its data may be"
+                + " incomplete. Choose an earlier snapshot with --snapshot, or specify the paths of"
+                + " individual items.")
             .formatted(Printable.line(new Engine(path, mount).fullPath())));
   }
 

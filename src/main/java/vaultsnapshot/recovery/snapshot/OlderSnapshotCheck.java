@@ -76,7 +76,7 @@ record OlderSnapshotCheck(
       }
     }
     if (neverMigrated) {
-      throw unverifiable("it names another seal, whose key isn't available");
+      throw unverifiable("it uses a different seal, whose key isn't available");
     }
     return false;
   }
@@ -113,7 +113,8 @@ record OlderSnapshotCheck(
 
   private static ExplainedException unverifiable(String reason) {
     return new ExplainedException(
-        "The snapshot can't be checked for changes, because %s. Unless the cluster's seal was replaced, somebody has changed it. Use another snapshot."
+        ("The snapshot can't be checked for tampering, because %s. Unless the cluster's"
+                + " seal was replaced, someone has modified the snapshot. Use another snapshot.")
             .formatted(reason));
   }
 }

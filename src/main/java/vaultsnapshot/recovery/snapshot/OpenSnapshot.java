@@ -97,7 +97,8 @@ public record OpenSnapshot(
   /** Encrypts as the cluster's seal does. A spare key can't do that. */
   public byte[] seal(byte[] content) throws IOException {
     if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
-      throw new UnavailableKeyException("This needs the KMS key. A spare key can only read.");
+      throw new UnavailableKeyException(
+          "This operation requires the KMS key. A spare key can only decrypt snapshots.");
     }
     return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
   }

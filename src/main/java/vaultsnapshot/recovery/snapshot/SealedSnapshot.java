@@ -39,7 +39,9 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The snapshot comes from another cluster, or from a time that a restore has undone. Use another snapshot, or bring back all of this one with 'restore'.";
+      "The snapshot comes from another cluster, or from a period that an earlier restore"
+          + " rolled back. Use another snapshot, or restore this one in full with"
+          + " 'vault-snapshot restore'.";
 
   /**
    * These open the other entries, or describe the cluster. The list of locked users in {@code
@@ -101,7 +103,7 @@ public final class SealedSnapshot {
           bytes += reader.entry().length + OVERHEAD_BYTES;
           if (bytes > MAX_CORE_MIB << 20) {
             throw new ExplainedException(
-                "The snapshot can't be read, because its entries in core/ have more than %d MiB."
+                "The snapshot can't be read, because its entries in core/ exceed %d MiB."
                     .formatted(MAX_CORE_MIB));
           }
           entries.put(key, reader.value());
@@ -194,7 +196,8 @@ public final class SealedSnapshot {
       }
     }
     throw new WrongKeyException(
-        "This key doesn't open the snapshot. Enter the key that had the ID '%s' in the server's configuration, not a recovery key."
+        ("This key doesn't decrypt the snapshot. Enter the static seal key that had the ID"
+                + " '%s' in the server's configuration, not a recovery key.")
             .formatted(Printable.line(id)));
   }
 
@@ -330,7 +333,9 @@ public final class SealedSnapshot {
   private SealConfig sealConfig() throws IOException {
     if (!entries.containsKey(SEAL_CONFIG)) {
       throw new ExplainedException(
-          "The snapshot has no entry %s, so it can't be read. If a newer server stores its seal at another place, use a newer release of vault-snapshot (docs/versions.md)."
+          ("The snapshot has no entry %s, so it can't be read. If it comes from a newer"
+                  + " server that stores its seal configuration elsewhere, use a newer release of"
+                  + " vault-snapshot (docs/versions.md).")
               .formatted(SEAL_CONFIG));
     }
     return StoredJson.read(SEAL_CONFIG, entry(SEAL_CONFIG), SealConfig.class);

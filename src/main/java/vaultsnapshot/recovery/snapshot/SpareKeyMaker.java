@@ -38,13 +38,16 @@ public final class SpareKeyMaker implements AutoCloseable {
     byte[] stored = snapshot.entries().get(SealEntries.RECOVERY_KEY);
     if (stored == null || threshold < 1) {
       throw new ExplainedException(
-          "The cluster has no recovery keys, which a spare key needs. Create them, take a backup, and try again.");
+          "The cluster has no recovery keys, which are required to encrypt a spare key."
+              + " Generate recovery keys, take a backup, and try again.");
     }
     storedRecoveryKey = new SealedMessage(stored);
     Seal seal = snapshot.seals().getFirst();
     if (!snapshot.isAuthentic() || !seal.hasKeyOf(Seal.of(seal.type(), storedRecoveryKey))) {
       throw new ExplainedException(
-          "The snapshot is sealed with two KMS keys, so a spare key wouldn't open it. If you changed the cluster's key, restart its nodes, take a backup, and try again. Otherwise the snapshot is forged.");
+          "The snapshot is sealed with two KMS keys, so a spare key couldn't decrypt it."
+              + " If you changed the cluster's KMS key, restart its nodes, take a backup, and"
+              + " try again. Otherwise, the snapshot has been tampered with.");
     }
     recoveryKey =
         storedRecoveryKey.open(snapshot.unwrapper()).orElseThrow(SealedChecksums::changed);
@@ -75,7 +78,9 @@ public final class SpareKeyMaker implements AutoCloseable {
     Arrays.fill(combined, (byte) 0);
     if (!areRight) {
       throw new WrongKeyException(
-          "These aren't the recovery keys that the cluster had when the snapshot was taken. Check for typing errors. If the keys are new, take a backup first.");
+          "These aren't the recovery keys that the cluster had when the snapshot was"
+              + " taken. Check for typos. If you have rekeyed since then, take a new backup"
+              + " first.");
     }
     byte[] rootKey = SealedSnapshot.firstKey(snapshot.rootKeys());
     try {

@@ -101,11 +101,16 @@ public final class SpareKeys {
 
   private String advice(boolean openedAny) {
     if (!openedAny) {
-      return "These recovery keys open no spare key. Check for typing errors, and use the keys that were valid when one was created: %s. If they are right, the spare key was changed.";
+      return "These recovery keys don't decrypt any spare key. Check for typos, and use the"
+          + " recovery keys that were valid when a spare key was created: %s. If the keys"
+          + " are correct, the spare key has been modified.";
     }
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
-        ? "These recovery keys open only spare keys for other snapshots. Enter those that were valid at %s."
-        : "These recovery keys are right, but their spare key has another root key than the snapshot. If KMS still works, run 'vault-snapshot spare-key'. Otherwise use a snapshot from the time of a spare key: %s.";
+        ? "These recovery keys decrypt a spare key, but not the one for this snapshot. Enter"
+            + " the recovery keys that were valid at %s."
+        : "These recovery keys are correct, but their spare key holds a different root key"
+            + " than the snapshot uses. If KMS still works, run 'vault-snapshot spare-key'."
+            + " Otherwise, use a snapshot from around the time a spare key was created: %s.";
   }
 
   private boolean hasRootKeyOfSnapshot(SpareKey spare) {

@@ -44,7 +44,9 @@ public final class UnknownContent {
   public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
     if (!unknown.isEmpty()) {
       throw new Refusal(
-          "%s has content that this release of vault-snapshot doesn't know: %s. So the command rewrites no snapshot, and has changed nothing. Use a newer release, or 'vault operator raft snapshot restore' (docs/versions.md)."
+          ("%s has content that this release of the CLI doesn't recognize: %s. It"
+                  + " can't be rewritten safely, so nothing was changed. Use a newer release, or"
+                  + " 'vault operator raft snapshot restore' (docs/versions.md).")
               .formatted(subject, String.join(", ", unknown)));
     }
   }

@@ -123,14 +123,14 @@ final class KvCommandTest {
   @Test
   void pathCanBeginWithANamespace() {
     assertThat(runWithNamespaces(cli, "list", "plain/child")).as(cli::err).isZero();
-    assertThat(cli.err()).contains("one of them: plain/child/grandchild/\n");
+    assertThat(cli.err()).contains("one of these: plain/child/grandchild/\n");
     String path = cli.out().strip().replaceFirst("(?s).* ", "");
     assertThat(path).isEqualTo("plain/child/one/a");
     assertThat(runWithNamespaces(cli, "get", path)).as(cli::err).isZero();
   }
 
   @ParameterizedTest
-  @CsvSource({"plain/child/one, one is a folder", "plain/, plain/ is a namespace"})
+  @CsvSource({"plain/child/one, one is a path that contains secrets", "plain/, plain/ is a namespace"})
   void pathInANamespaceThatIsNoSecretIsExplained(String path, String error) {
     runWithNamespaces(cli, "get", path);
     assertThat(cli.err()).contains(error);
@@ -153,7 +153,7 @@ final class KvCommandTest {
   @Test
   void snapshotInThePlaceOfThePathIsNamed() {
     assertThat(cli.run(KEYS, "kv", "list", FILE)).isEqualTo(ExitCode.USAGE);
-    assertThat(cli.err()).contains("type: --snapshot " + FILE);
+    assertThat(cli.err()).contains("use: --snapshot " + FILE);
   }
 
   /** Each write takes time, so that a million secrets took more than a minute. */
@@ -190,7 +190,7 @@ final class KvCommandTest {
       delimiter = '|',
       value = {
         "get|secret/data/app/db|secret/data/app/db isn't in this snapshot, but secret/app/db is.",
-        "get|secret|secret is a folder.",
+        "get|secret|secret is a path that contains secrets",
         "get|''|Type a secret's path",
         "get|secret/missing|secret/missing isn't in this snapshot.",
         "list|secret/missing|The snapshot contains no secrets at secret/missing."
@@ -219,7 +219,7 @@ final class KvCommandTest {
     List<String> wrongKeys = List.of(KEYS.get(0), KEYS.get(1), KEYS.get(2).replace('N', 'M'));
     assertThat(cli.run(wrongKeys, "kv", "list", "--snapshot", FILE)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
-        .contains("typing errors", "when the snapshot was taken")
+        .contains("typos", "when the snapshot was taken")
         .doesNotContain(KEYS.get(0));
   }
 

@@ -153,7 +153,7 @@ final class OpenIT {
         TcpListener _ = OTHER_SYSTEMS) {
       Result closed = opened.interrupt().await();
       assertThat(closed.exitCode()).isEqualTo(130);
-      assertThat(closed.err()).endsWith("Closed. The server's data is deleted.\n");
+      assertThat(closed.err()).endsWith("Stopped the temporary server and deleted its data.\n");
       assertThat(serverFolders()).isEmpty();
       assertThat(serverProcesses()).isEmpty();
     }
@@ -176,8 +176,8 @@ final class OpenIT {
   void serverContactsNoOtherSystem() throws IOException {
     assertThat(Files.readString(opened.err()))
         .contains(
-            "Could contact other systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
-            "also with those that were deleted since")
+            "Mounts that could contact external systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
+            "including those that were later deleted")
         .contains("production, 2026-12-17T06:00:00Z, is open.");
     assertThat(leasesAtTheStart).isEmpty();
     assertThat(CONNECTIONS).hasValue(0);
@@ -261,7 +261,7 @@ final class OpenIT {
                 "--",
                 "true");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("Another server answers", "the snapshot wasn't sent");
+    assertThat(refused.err()).contains("Another server is listening", "the snapshot wasn't sent");
   }
 
   @Test
@@ -303,7 +303,7 @@ final class OpenIT {
     Result closed = command.interrupt().await();
     assertThat(closed.exitCode()).isEqualTo(130);
     assertThat(closed.err())
-        .endsWith("changes your cluster.\nClosed. The server's data is deleted.\n");
+        .endsWith("changes your cluster.\nStopped the temporary server and deleted its data.\n");
   }
 
   private static List<Path> serverFolders() {

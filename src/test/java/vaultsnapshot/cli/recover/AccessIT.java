@@ -309,7 +309,7 @@ final class AccessIT {
 
     assertThat(planOfRestore(new TestCommandLine(vault.variables()), snapshot))
         .containsSubsequence(
-            HEADING, "identity/group/name/leavers: comes back; members +lea", "Lost")
+            HEADING, "identity/group/name/leavers: is recreated; members +lea", "Lost")
         .contains(
             "users/bound: change token_bound_cidrs -192.0.2.0/24",
             "users/denied: change token_policies -no-secrets",

@@ -237,7 +237,8 @@ final class OneScreenIT {
               Stream.concat(vault.keys().stream(), fresh.keys().stream()).toList());
 
       assertPlanAndResultFit(screen, "Snapshot  ");
-      assertThat(unwrapped(screen)).contains("The snapshot's root tokens and users work again");
+      assertThat(unwrapped(screen))
+          .contains("The snapshot's root tokens and users are valid again");
       assertThat(fresh.admin().withToken(vault.cluster().keys().rootToken()).statusOf("sys/mounts"))
           .hasValue(200);
     }

@@ -62,7 +62,7 @@ final class OtherFilesIT {
     Result result = run(command, file);
 
     assertThat(result.out() + result.err())
-        .contains(file + " isn't a plain snapshot. It is data that gpg has encrypted.")
+        .contains(file + " isn't a plain snapshot. It is data encrypted with gpg.")
         .contains("\n  gpg --pinentry-mode loopback --decrypt < " + file + " > repaired.snap\n")
         .doesNotContain("damaged", "Don't restore");
     assertThat(result.exitCode()).isEqualTo(ExitCode.DAMAGED);
@@ -97,7 +97,7 @@ final class OtherFilesIT {
 
     assertThat(run("verify FILE", address).err())
         .containsSubsequence(
-            "gpg has encrypted",
+            "encrypted with gpg",
             "aws s3 cp " + address + " packed.snap",
             "--decrypt < packed.snap");
   }

@@ -104,7 +104,7 @@ final class OtherServerVersionIT {
     vault.delete("auth/six/users/six");
 
     assertThat(output(vault.recover(older, "auth/six/users/six"), ExitCode.FAILED))
-        .contains("doesn't know: member extra.bin");
+        .contains("doesn't recognize: member extra.bin");
     assertThat(vault.has("auth/six/users/six")).isFalse();
   }
 
@@ -120,7 +120,7 @@ final class OtherServerVersionIT {
     String moved = file(fresh().withMovedSeal().archive());
 
     assertThat(restore(ExitCode.FAILED, List.of(), moved, "--confirm", "127.0.0.1"))
-        .contains("doesn't know: seal records in core/seals/");
+        .contains("doesn't recognize: seal records in core/seals/");
   }
 
   @Test
@@ -134,7 +134,7 @@ final class OtherServerVersionIT {
     String newer = file(other.withVersion("9.1.0").archive());
 
     assertThat(restore(ExitCode.SUCCESS, keys, newer, "--move", "--dry-run"))
-        .contains("9.1.0, but this release of vault-snapshot was tested only up to", "rehearse");
+        .contains("9.1.0, but this release of the CLI was tested only up to", "test first");
   }
 
   private static String restore(int exitCode, List<String> input, String... arguments) {

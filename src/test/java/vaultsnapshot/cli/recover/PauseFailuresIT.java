@@ -193,7 +193,7 @@ final class PauseFailuresIT {
       loseLoginMethod(cluster);
       cli = commandLine(cluster, cluster.vaultAddress());
       String[] named = {
-        "open/team/child/ won't answer",
+        "open/team/child/ will be unavailable",
         "bao namespace seal -namespace=open team",
         "bao namespace unseal"
       };

@@ -477,7 +477,7 @@ final class RecoverEnginesIT {
   void folderNeedsItsSlash() {
     recover("slash/it's", snapshotWithASecret("slash", "it's/db"));
 
-    assertThat(cli.err()).contains("is a folder", "end the path with a slash");
+    assertThat(cli.err()).contains("contains secrets, not a secret", "end the path with a slash");
   }
 
   /** Enables an engine of KV v2 with one secret, and takes a snapshot. */

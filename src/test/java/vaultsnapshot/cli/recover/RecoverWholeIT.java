@@ -239,7 +239,7 @@ final class RecoverWholeIT {
       assertThat(recover()).isNotZero();
       assertThat(monitor).isNotNull();
     }
-    assertThat(cli.out()).contains("The clients were not paused.");
+    assertThat(cli.out()).contains("Client requests were not paused.");
   }
 
   /** The command is killed in the pause. A backup is taken, and a colleague ends the pause. */
@@ -300,7 +300,7 @@ final class RecoverWholeIT {
       for (Result refusal : refusals) {
         output(refusal, ExitCode.FAILED);
         assertThat(refusal.err())
-            .contains("(token 'root') began at 20", "vault-snapshot end-pause");
+            .contains("(token 'root') started at 20", "vault-snapshot end-pause");
       }
     }
 
@@ -327,7 +327,7 @@ final class RecoverWholeIT {
     void restoreEndsThePauseInTheBackup() {
       output(run(List.of(), restore()), 0);
 
-      assertThat(colleague.out()).contains("had paused the clients. The pause has ended.");
+      assertThat(colleague.out()).contains("had paused client requests. The pause has ended.");
     }
 
     @Test
@@ -436,7 +436,7 @@ final class RecoverWholeIT {
 
     assertThat(exitCode).isNotZero();
     assertThat(cli.err())
-        .containsPattern("changed after the cluster wrote it|somebody has changed it");
+        .containsPattern("changed after the cluster wrote it|someone has modified the snapshot");
     assertThat(annCanLogIn()).isFalse();
   }
 
@@ -524,7 +524,7 @@ final class RecoverWholeIT {
                 "127.0.0.1"))
         .isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.err()).contains("Vault has auth/userpass/, with data");
+    assertThat(cli.err()).contains("auth/userpass/ is already mounted and contains data");
   }
 
   /** The older snapshot is asked only for the secret, although --whole needs an engine's path. */

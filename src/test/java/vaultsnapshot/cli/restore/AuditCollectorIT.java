@@ -56,6 +56,6 @@ final class AuditCollectorIT {
   void moveWithoutTheCollectorIsNoSuccess() {
     assertThat(moved.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(moved.out()).contains("sys/audit/socket/ (" + address + ")");
-    assertThat(moved.err()).contains("is active, but refuses", "collector");
+    assertThat(moved.err()).contains("is active, but rejects", "collector");
   }
 }

@@ -87,7 +87,7 @@ final class ConsequencesIT {
     assertThat(
             operator.script(
                 operator.keys(), "restore", snapshot, "--decrypt", "--dry-run", "--no-backup"))
-        .contains("the present keys and passwords are lost for good");
+        .contains("the current keys and passwords will be permanently lost");
     String screen = operator.type("vault-snapshot restore " + snapshot, true);
 
     assertThat(screen)
@@ -102,7 +102,10 @@ final class ConsequencesIT {
             "database/static-roles/app\n",
             "type its host name",
             "Restored.",
-            "After an attack")
+            ". Check the cluster.",
+            ". Once all nodes are running",
+            "After an attack",
+            ". Restart Vault's clients")
         .doesNotContain("untouched", "Unchecked", "Expired", "Forgotten", "Revoked", password);
     assertThat(DATABASE.accepts("app", staticPassword("app"))).isFalse();
     assertThat(admin.statusOf("database/creds/user")).hasValue(500);
@@ -163,7 +166,7 @@ final class ConsequencesIT {
     assertThat(outcome.restore())
         .containsSubsequence(
             "Changes who has access",
-            "auth/userpass/users/leaver: comes back",
+            "auth/userpass/users/leaver: is recreated",
             "auth/approle/role/web: a secret ID works again",
             "are due",
             "database/static-roles/often",
@@ -178,12 +181,15 @@ final class ConsequencesIT {
             outcome.laterLease(),
             "auth/approle/login (role web): 1 token",
             "Restored.",
+            "Next steps:\n1. ",
+            ". Check the cluster.",
             "auth/approle/role/web/secret-id-accessor/destroy",
-            "restart Vault's clients",
-            "new secret IDs",
+            ". Wait until these static roles",
+            ". Issue new secret IDs",
             "auth/approle/role/web",
-            "no login replaces them",
-            "auth/token/create")
+            ". Create new tokens",
+            "auth/token/create",
+            ". Restart Vault's clients")
         .doesNotContain("Repair")
         .doesNotContain(outcome.tokens());
     assertThat(outcome.laterUserLogsIn()).isTrue();
@@ -196,7 +202,7 @@ final class ConsequencesIT {
         .containsSubsequence(
             "are due",
             "database/static-roles/often",
-            "have run out",
+            "restored as expired, even if clients renewed them",
             "auth/token/create: 1 token",
             "database/creds/user: 1 lease",
             "Unchecked")

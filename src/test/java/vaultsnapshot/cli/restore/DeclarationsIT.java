@@ -64,7 +64,9 @@ final class DeclarationsIT {
 
       assertThat(operator.script(List.of(), "restore", snapshot, "--dry-run"))
           .containsSubsequence(
-              "no node becomes active", "audit \"file\" \"changed\"", "plugin \"secret\" \"acme\"");
+              "no node will become active",
+              "audit \"file\" \"changed\"",
+              "plugin \"secret\" \"acme\"");
       String output =
           operator.script(
               operator.keys(), "restore", snapshot, "--decrypt", "--no-backup", "--confirm", HOST);
@@ -73,7 +75,8 @@ final class DeclarationsIT {
           .contains(
               "replaces: sys/audit/above/, sys/audit/changed/, sys/audit/moved/\n",
               "replaces: acme v1.0.0")
-          .doesNotContain("no node becomes active", "keeps its present seal", "own root tokens");
+          .doesNotContain(
+              "no node will become active", "keeps its current seal", "own root tokens");
       restart(cluster);
       assertThat(new KvStore(admin, "app").read("db")).hasValue(OLD);
       assertThat(admin.get("sys/audit").data().keySet())
@@ -131,7 +134,7 @@ final class DeclarationsIT {
       int exitCode =
           cli.run(operator.keys(), "restore", snapshot.toString(), "--decrypt", "--dry-run");
       assertThat(exitCode).isEqualTo(ExitCode.FAILED);
-      assertThat(cli.err()).contains("doesn't know: member extra.bin");
+      assertThat(cli.err()).contains("doesn't recognize: member extra.bin");
     }
   }
 

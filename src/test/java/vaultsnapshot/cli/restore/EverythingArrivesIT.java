@@ -217,9 +217,9 @@ final class EverythingArrivesIT {
 
     assertThat(copy.output())
         .contains(
-            "All its other tokens and logins end",
-            "the original's systems: database/",
-            "It wasn't checked whether the engines and login methods answer",
+            "All its other tokens and credentials will stop working",
+            "their connection settings: database/",
+            "The secrets engines and auth methods weren't checked",
             "No node needs a restart");
     assertDifferences(from, to, copy.differences(), copy.output(), NOT_IN_COPY);
     assertThat(copy.sealedNamespace()).isEqualTo(404);
@@ -232,7 +232,7 @@ final class EverythingArrivesIT {
     Restoration move = arrival(from, to).move();
     int status = from == OPENBAO && to == OPENBAO ? 200 : 404;
 
-    assertThat(move.output()).doesNotContain("and login methods answer, because");
+    assertThat(move.output()).doesNotContain("and auth methods weren't checked, because");
     assertDifferences(from, to, move.differences(), move.output(), "");
     assertThat(move.sealedNamespace()).isEqualTo(status);
     assertThat(move.namespaceQuota()).isEqualTo(status);
@@ -424,7 +424,7 @@ final class EverythingArrivesIT {
 
   @Test
   void newVaultNeedsAMoveForDataOfOpenBao() {
-    assertThat(newVault().dataOfOpenBao().err()).contains("Leave out --new-cluster and use --move");
+    assertThat(newVault().dataOfOpenBao().err()).contains("use --move instead of --new-cluster");
   }
 
   @Test
@@ -481,7 +481,7 @@ final class EverythingArrivesIT {
     String report =
         output
             .replaceFirst("(?s).*?(?=Wider|Left out|To do|$)", "")
-            .replaceAll("(Until you change|Each node).*", "");
+            .replaceAll("(Requests to these|Each node).*", "");
     assertNamed(differences, report, from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
   }
 

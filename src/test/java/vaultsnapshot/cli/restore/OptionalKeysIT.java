@@ -36,13 +36,14 @@ final class OptionalKeysIT {
   @Test
   void enterSkipsTheKeys() throws Exception {
     assertThat(operator.type("vault-snapshot restore --dry-run " + snapshot, false))
-        .containsSubsequence("press Enter", "Unchecked", "You have skipped the keys.", "dry run");
+        .containsSubsequence(
+            "press Enter", "Unchecked", "You skipped entering the keys.", "dry run");
   }
 
   @Test
   void confirmedRestoreAsksForNoKeys() throws Exception {
     assertThat(operator.type("vault-snapshot restore --confirm " + HOST + " " + snapshot, false))
-        .containsSubsequence("Unchecked", "Add --decrypt", "Restored.", "restart Vault's clients")
+        .containsSubsequence("Unchecked", "Add --decrypt", "Restored.", "Restart Vault's clients")
         .doesNotContain("hidden", "Warning");
   }
 

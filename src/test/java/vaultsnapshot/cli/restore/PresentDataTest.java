@@ -24,6 +24,6 @@ final class PresentDataTest {
   @Test
   void folderThatCantBeWrittenIsNamed(@TempDir Path folder) {
     assertThatThrownBy(() -> PresentData.createFile(folder.resolve("missing"), Instant.EPOCH))
-        .hasMessageContaining("Run the command in a folder that you can write to");
+        .hasMessageContaining("Run the command in a writable directory");
   }
 }

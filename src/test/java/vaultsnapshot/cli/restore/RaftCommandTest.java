@@ -19,7 +19,7 @@ final class RaftCommandTest {
   @ParameterizedTest
   @CsvSource({
     "'\"sealed\":false', '\"sealed\":true', with the cluster's unseal keys",
-    "shamir, awskms, unseals itself",
+    "shamir, awskms, will auto-unseal",
     "shamir, shamir, already belongs to a cluster"
   })
   void joinSaysWhatTheNodeNeeds(String replaced, String replacement, String message) {

@@ -171,8 +171,9 @@ final class RestoreIT {
           new CommandLineProcess(folder, variables)
               .run("restore", stagingSnapshot.toString())
               .out();
-      assertThat(plan).contains("replace this cluster's own, also its root tokens", "Unchecked");
-      assertThat(plan.contains("standbys contact them"))
+      assertThat(plan)
+          .contains("replace this cluster's own, including any root tokens", "Unchecked");
+      assertThat(plan.contains("standbys will contact them"))
           .isEqualTo(Product.chosen() == Product.VAULT);
     }
   }
@@ -234,7 +235,7 @@ final class RestoreIT {
               .run("restore", "newest", "--confirm", "production");
       assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(done.out()).doesNotContain(tunnel.address().toString());
-      assertThat(done.out().contains("must first run and catch up"))
+      assertThat(done.out().contains("start it, let it catch up"))
           .isEqualTo(Product.chosen() == Product.OPENBAO);
       restartNodes(done.out(), production.keys().rootToken());
     }

@@ -203,7 +203,7 @@ final class TargetChecksIT {
 
   private static Case mountTable(Way way, Result newerData) {
     return switch (way) {
-      case PLAIN -> warned(newerData, "at most 1,048,576 in one entry", "max_entry_size");
+      case PLAIN -> warned(newerData, "limits a storage entry to 1,048,576", "max_entry_size");
       case REWRITTEN -> {
         Result defaultLimit = rewritten(oldVault, ofOpenBao);
         Result higherLimit = rewritten(newVault, ofOpenBao);
@@ -229,7 +229,7 @@ final class TargetChecksIT {
         Result otherVoters = plain(openBao, ofOpenBao);
         yield new Applies(() -> {
           assertThat(succeed(sameVoters).out()).doesNotContain("non-voters");
-          assertThat(succeed(otherVoters).out()).contains("gain or lose their vote: " + nonVoter);
+          assertThat(succeed(otherVoters).out()).contains("gain or lose voter status: " + nonVoter);
         });
       }
       case REWRITTEN -> new TestedElsewhere("The target keeps its list: moveKeepsTheNonVoters.");

@@ -91,11 +91,11 @@ final class TrueStepsIT {
       assertThat(exitCode).as(cli.err()).isZero();
       assertThat(cli.out())
           .containsSubsequence(
-              "All tokens and logins of this cluster end",
-              "The token that you are using ends",
-              "the snapshot's logins: auth/people/ (userpass), 1 root token",
+              "All of this cluster's tokens and credentials will stop working",
+              "Your current token will stop working",
+              "from the snapshot: auth/people/ (userpass), 1 root token",
               "Restoring.",
-              "Log in with a token or user from before the snapshot")
+              "Log in with a token or user that existed when the snapshot was taken")
           .doesNotContain("still work", "stay valid");
       assertThat(admin.withToken(lost.keys().rootToken()).statusOf("sys/auth"))
           .isEqualTo(Optional.of(200));

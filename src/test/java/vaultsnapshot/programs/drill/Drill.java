@@ -297,7 +297,7 @@ public final class Drill implements AutoCloseable {
         .doesNotContainPattern("(?s)(y/n|type its host name).*\\(hidden\\)");
     assertThat(output)
         .doesNotContain("Warning")
-        .contains("don't restore 'newest'")
+        .contains("Don't use 'newest'")
         .containsAnyOf("No node needs a restart", "Restart these nodes in this order");
   }
 
@@ -336,7 +336,7 @@ public final class Drill implements AutoCloseable {
       return (old ? cluster.keys().unsealKeys() : unsealKeys)
           .get(Integer.parseInt(key.group(2)) - 1);
     }
-    if (output.endsWith("still run? (y/n): ")) {
+    if (output.endsWith("still running? (y/n): ")) {
       return "n";
     }
     return output.endsWith("type its host name (127.0.0.1): ") ? "127.0.0.1" : "";

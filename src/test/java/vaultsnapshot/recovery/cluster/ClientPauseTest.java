@@ -76,7 +76,8 @@ final class ClientPauseTest {
   void limitThatCantBeLoweredDoesNotKeepThePause() throws Exception {
     cluster.onWrite(SECOND, _ -> Optional.empty());
     ClientPause pause = pause("ann");
-    assertThatThrownBy(() -> pause.begin(api)).hasMessageContaining("can't lower " + SECOND);
+    assertThatThrownBy(() -> pause.begin(api))
+        .hasMessageContaining("Failed to lower the rate limit quota " + SECOND);
     assertThat(pause.end(api).mayBePaused()).isFalse();
     assertThat(cluster.data()).isEqualTo(before);
   }
@@ -127,7 +128,8 @@ final class ClientPauseTest {
     cluster.data().remove(SECOND);
     cluster.data().get(CONFIG).getAsJsonArray("rate_limit_exempt_paths").add("other/path");
 
-    assertThatThrownBy(() -> pause.requireIntact(api)).hasMessageContaining("That change stays");
+    assertThatThrownBy(() -> pause.requireIntact(api))
+        .hasMessageContaining("Their change was kept");
     pause.end(api);
 
     assertThat(rates()).containsExactly(11.0);

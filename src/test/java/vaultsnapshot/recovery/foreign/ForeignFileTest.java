@@ -66,10 +66,10 @@ final class ForeignFileTest {
           base64 < raft.snap | sed 's/.*/  & /' > "$F" # base64 text
           openssl base64 -A < raft.snap > "$F" # base64 text
           (printf '\\377\\376'; base64 < raft.snap | perl -pe 's/\\n/\\r\\n/' | iconv -t UTF-16LE) > "$F" # base64 text
-          (echo 'Defaulted container "vault"'; cat raft.snap) > "$F" # text in front
-          (printf 'HTTP/1.1 200 OK\\r\\n\\r\\n'; cat raft.snap) > "$F" # text in front
-          (echo Welcome; cat raft.snap; echo Bye) > "$F" # with other bytes after it
-          echo 'pod "x" deleted' >> raft.snap; tar -czf "$F" raft.snap # with other bytes after it
+          (echo 'Defaulted container "vault"'; cat raft.snap) > "$F" # extra text at the start
+          (printf 'HTTP/1.1 200 OK\\r\\n\\r\\n'; cat raft.snap) > "$F" # extra text at the start
+          (echo Welcome; cat raft.snap; echo Bye) > "$F" # followed by extra bytes
+          echo 'pod "x" deleted' >> raft.snap; tar -czf "$F" raft.snap # followed by extra bytes
           xz < raft.snap > "$F" # an xz file
           zstd < raft.snap > "$F" # a zstd file
           bzip2 < raft.snap > "$F" # a bzip2 file
@@ -106,7 +106,10 @@ final class ForeignFileTest {
     Machine.assumeLinux("the options of 'script'");
     make("script -qc '%s' /dev/null < /dev/null > \"$F\"".formatted(command));
 
-    assertThat(refusal(NAME)).get().asString().contains("a terminal's output");
+    assertThat(refusal(NAME))
+        .get()
+        .asString()
+        .contains("terminal output with altered line endings");
     assertThat(repair(NAME)).hasSameBinaryContentAs(SNAPSHOT);
   }
 
@@ -126,7 +129,7 @@ final class ForeignFileTest {
               + recipe
               + " > \"$F\"");
 
-      assertThat(refusal(NAME)).get().asString().contains("data that gpg has encrypted");
+      assertThat(refusal(NAME)).get().asString().contains("data encrypted with gpg");
       assertThat(repair(NAME)).hasSameBinaryContentAs(SNAPSHOT);
     } finally {
       run("gpgconf --kill gpg-agent || true");
@@ -139,13 +142,13 @@ final class ForeignFileTest {
       quoteCharacter = '~',
       textBlock =
 """
-          openssl enc -aes-256-cbc -pbkdf2 -k p < raft.snap # 'openssl enc' has encrypted
-          openssl enc -aes-256-cbc -pbkdf2 -k p -a < raft.snap # base64 text. Inside is data that 'openssl enc'
+          openssl enc -aes-256-cbc -pbkdf2 -k p < raft.snap # encrypted with 'openssl enc'
+          openssl enc -aes-256-cbc -pbkdf2 -k p -a < raft.snap # base64 text. Inside is data encrypted with 'openssl enc'
           openssl enc -aes-256-cbc -pbkdf2 -k p -nosalt < raft.snap # an unknown format
           openssl enc -aes-256-cbc -pbkdf2 -k p -nosalt < raft.snap | gzip # Inside is data in an unknown format
           openssl req -x509 -newkey rsa:1024 -nodes -subj /CN=a -keyout k -out c; openssl smime -encrypt -binary -outform DER c < raft.snap # 'openssl smime'
-          zip -q -P p - raft.snap # a zip archive with a password
-          printf 'age-encryption.org/v1\\n-> X25519 ' # age has encrypted
+          zip -q -P p - raft.snap # a password-protected zip archive
+          printf 'age-encryption.org/v1\\n-> X25519 ' # encrypted with age
           echo version https://git-lfs.github.com/spec/v1 # git lfs pull
           true # It is empty
           gzip < /dev/null # Inside is empty
@@ -157,7 +160,7 @@ final class ForeignFileTest {
           echo x >> a/state.bin; tar -czf - a # is missing or was changed
           gunzip < "$SAMPLES/raft.db.start.gz" # BoltDB
           gunzip < "$SAMPLES/raft.db.start.gz" > a/raft.db; tar -czf - a/raft.db # or raft.db (a/raft.db)
-          cat "$SAMPLES/consul-1.7.3.snap" # a snapshot of Consul
+          cat "$SAMPLES/consul-1.7.3.snap" # a Consul snapshot
           printf '\\377\\376'; iconv -f CP437 -t UTF-16LE < raft.snap # PowerShell
           iconv -f CP437 -t UTF-8 < raft.snap # saved as text
           perl -pe 's/[^\\0-\\x7f]/?/g' < raft.snap # saved as text

@@ -51,7 +51,7 @@ final class RestoreTest {
   @Test
   void nodeThatGoesOnWithItsOldDataIsNoSuccess() {
     cluster.onRestore(() -> {});
-    assertThatThrownBy(this::run).hasMessageContaining("still answers with its old data");
+    assertThatThrownBy(this::run).hasMessageContaining("still serving its old data");
     assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
   }
 
@@ -93,7 +93,7 @@ final class RestoreTest {
   void activeNodeThatRefusesAllRequestsIsNamedAsSuch() {
     cluster.onRestore(cluster::failAudit);
     assertThatThrownBy(this::run)
-        .hasMessageContainingAll("is active, but refuses", "500", "audit device");
+        .hasMessageContainingAll("is active, but rejects", "500", "audit device");
     assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);
   }
 

@@ -59,7 +59,7 @@ final class OlderSnapshotCheckTest {
     assertThat(sealed(read(name + ".snap")).unsealWith(present, KMS).isAuthentic()).isTrue();
     SealedSnapshot changed = change(name, _ -> {}, (_, old) -> old);
     assertThatThrownBy(() -> changed.unsealWith(present, KMS))
-        .hasMessageMatching(".*(%s|somebody has changed it).*".formatted(CHANGED));
+        .hasMessageMatching(".*(%s|someone has modified the snapshot).*".formatted(CHANGED));
   }
 
   @Test
@@ -76,7 +76,7 @@ final class OlderSnapshotCheckTest {
               },
               (_, old) -> old);
       assertThatThrownBy(() -> forged.unsealWith(rekeyed, NO_KMS))
-          .hasMessageContaining("can't be checked for changes");
+          .hasMessageContaining("can't be checked for tampering");
     }
   }
 

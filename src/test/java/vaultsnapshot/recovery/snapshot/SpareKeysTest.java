@@ -36,7 +36,8 @@ final class SpareKeysTest {
       assertThat(opened.decryptAll()).isEqualTo(withKms().decryptAll());
       assertThat(opened.rootKeys()).isEqualTo(withKms().rootKeys());
       assertThat(opened.isAuthentic()).isFalse();
-      assertThatThrownBy(() -> opened.seal(new byte[1])).hasMessageContaining("needs the KMS key");
+      assertThatThrownBy(() -> opened.seal(new byte[1]))
+          .hasMessageContaining("requires the KMS key");
     }
   }
 

@@ -17,7 +17,8 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
  */
 public final class AuditDevices {
   public static final String NEEDED =
-      "Each node must be able to write to these audit devices, or Vault answers no request";
+      "Each node must be able to write to these audit devices, or Vault will reject all"
+          + " requests";
 
   private static final List<String> TABLES = List.of("core/audit", "core/local-audit");
 
@@ -45,7 +46,8 @@ public final class AuditDevices {
           report.addLeftOut(
               "Audit devices that this cluster's configuration file replaces", path(device));
         } else if (isConfigured(device)) {
-          report.addLeftOut("Audit devices from the old configuration file", path(device));
+          report.addLeftOut(
+              "Audit devices declared in the source cluster's configuration file", path(device));
         } else {
           kept.add(device);
           report.addNeed(NEEDED, describe(device));

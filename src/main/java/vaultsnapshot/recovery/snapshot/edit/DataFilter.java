@@ -35,7 +35,7 @@ record DataFilter(
       Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
 
   private static final String LEASES = "expire/id/";
-  private static final String CONNECTING = "Could contact other systems";
+  private static final String CONNECTING = "Mounts that could contact external systems";
 
   private record KeptMount(String namespace, Mount mount) {}
 
@@ -112,7 +112,8 @@ record DataFilter(
             && mount.hasUserData()
             && !mount.isSelfContained()) {
           report.addTask(
-              "Until you change their connections, requests to these engines change the original's systems",
+              "Requests to these secrets engines will modify the source cluster's external"
+                  + " systems until you change their connection settings",
               namespace + mount.path());
         }
         if (mount.hasUserData() && !mount.isBuiltIn()) {
@@ -162,17 +163,18 @@ record DataFilter(
         snapshot.json(plugin.registration()).flatMap(entry -> Json.line(entry, "command"));
     if (file.isPresent() && plugins.has(plugin)) {
       report.addNeed(
-          "Each node needs the plugin %s, which this cluster has registered, for"
+          "Each node needs the binary of the registered plugin %s, used by"
               .formatted(plugin.title()),
           path);
     } else if (file.isPresent() && !changes.isRemoved(plugin.registration())) {
       report.addTask(
-          "Install the plugin %s on each node, as the file %s, for"
+          "Install the plugin %s on each node with the file name %s. It is used by"
               .formatted(plugin.title(), file.get()),
           path);
     } else if (!plugins.has(plugin)) {
       report.addTask(
-          "Install the plugin %s on each node, and register it, for".formatted(plugin.title()),
+          "Install the plugin %s on each node and register it. It is used by"
+              .formatted(plugin.title()),
           path);
     }
   }
@@ -230,7 +232,7 @@ record DataFilter(
       changes.remove(entry.key());
       if (entry.name().startsWith("static-role")) {
         report.addLeftOut(
-            "Static roles, which would change the original's passwords",
+            "Static roles, which would rotate passwords that the source cluster uses",
             entry.mountPath() + "static-roles/");
       }
     } else if (purpose == Purpose.ISOLATED && entry.is("system", "login-mfa/")) {

@@ -111,7 +111,7 @@ public final class Declarations {
         report.addLeftOut(
             plugins.contains(plugin)
                 ? "Plugin registrations that this cluster's configuration file replaces"
-                : "Plugins from the old configuration file",
+                : "Plugins declared in the source cluster's configuration file",
             plugin.title());
       }
     }

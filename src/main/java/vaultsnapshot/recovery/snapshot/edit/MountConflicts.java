@@ -77,7 +77,7 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
             ? ""
             : " -namespace=" + Printable.shellWord(engine.namespace());
     return """
-    Vault has %s, with data. If you have just recovered it, omit --whole to finish what is left. Otherwise move it, which keeps its data, or disable it, which deletes its data. Both revoke its %s (%d):
+    %s is already mounted and contains data. If you have just recovered it, omit --whole to recover the remaining items. Otherwise, move the mount (keeps its data) or disable it (deletes its data). Both revoke its %s (%d):
       %s move%s %s %s
       %s disable%s %s\
     """
@@ -95,7 +95,8 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
   }
 
   private static String beside(String other, String path) {
-    return "Vault now has %s, and %s can't exist beside it. Move the new one first, for example with 'vault secrets move'."
+    return ("Vault now has %s, which conflicts with the path %s. Move the new mount first, for"
+            + " example with 'vault secrets move'.")
         .formatted(Printable.line(other), Printable.line(path));
   }
 }

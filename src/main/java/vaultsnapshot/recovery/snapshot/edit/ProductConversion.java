@@ -97,7 +97,9 @@ final class ProductConversion {
       if (key.startsWith(Plugin.PINS)) {
         changes.remove(key);
         report.addLeftOut(
-            target + " can't pin a plugin, so each mount runs the version in its own settings",
+            target
+                + " doesn't support pinned plugin versions, so each mount runs the version in"
+                + " its own configuration",
             key.replace(Plugin.PINS, "sys/plugins/pins/"));
       } else if (kind == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);
@@ -139,10 +141,14 @@ final class ProductConversion {
     for (ProductOptions.Option option : ProductOptions.lostIn(target.openBao(), place, stored)) {
       if (option.widensAccess()) {
         report.addWider(
-            "%s lacks %s, so these allow more than before".formatted(target, option.name()), path);
+            "%s doesn't support %s, so these become more permissive"
+                .formatted(target, option.name()),
+            path);
       } else {
         report.addLeftOut(
-            "%s lacks %s, so these may not work as before".formatted(target, option.name()), path);
+            "%s doesn't support %s, so these may not work as before"
+                .formatted(target, option.name()),
+            path);
       }
     }
   }
@@ -159,7 +165,8 @@ final class ProductConversion {
       account.addProperty("rotation_period", LONG_PERIOD.toNanos());
       changes.put(entry.key(), role);
       report.addTask(
-          "OpenBao has no rotation_schedule, so these roles get a rotation_period of one year. Set your own",
+          "OpenBao has no rotation_schedule, so these roles get a rotation_period of one"
+              + " year. Set the period you need",
           entry.pathIn("static-roles/"));
     }
   }
@@ -169,7 +176,8 @@ final class ProductConversion {
     if (key.startsWith(LOCKED_USERS)) {
       changes.remove(LOCKED_USERS);
       report.addWider(
-          "User lockouts are left out, so locked users can log in again", "sys/locked-users");
+          "User lockouts aren't restored, so locked-out users can log in again",
+          "sys/locked-users");
     } else if (key.startsWith(Namespace.WORKFLOWS)) {
       leaveOut(key, "sys/workflows/");
     }
@@ -192,7 +200,9 @@ final class ProductConversion {
     JsonObject policy = entry.json();
     for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
       report.addRefusedPolicy(
-          "Write these policies again without '%s', or %s refuses their tokens. To read them, use 'open' with the old product"
+          ("Rewrite these policies without '%s', or %s will reject tokens that use them. To"
+                  + " read the policies, run 'vault-snapshot open' with the product that took the"
+                  + " snapshot")
               .formatted(word, target),
           entry.pathIn("policies/acl/"));
     }
@@ -249,6 +259,6 @@ final class ProductConversion {
 
   private void leaveOut(String key, String path) {
     changes.remove(key);
-    report.addLeftOut(target + " can't hold", path);
+    report.addLeftOut("Not supported by " + target, path);
   }
 }

@@ -102,7 +102,8 @@ public final class SnapshotMerge {
     for (Engine engine : changes.engines()) {
       if (!MountConflicts.hasNamespaceOf(engine, oldEngines, planned)) {
         throw new ExplainedException(
-            "The namespace '%s' was deleted since the snapshot, so its engines can't come back."
+            ("The namespace '%s' was deleted after the snapshot was taken, so its mounts"
+                    + " can't be recovered.")
                 .formatted(engine.namespace()));
       }
       replaced.addAll(findRemains(planned, engine));
@@ -140,7 +141,9 @@ public final class SnapshotMerge {
     ServerVersion now = ServerVersion.of(present);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
-          "The snapshot comes from %s, so its records don't fit into %s. Use a snapshot that this server took. Without a pause, 'recover' can still bring back KV secrets, transit keys, CAs and policies."
+          ("The snapshot comes from %s, so its storage entries are incompatible with %s."
+                  + " Use a snapshot taken by this server. 'recover' can still write KV secrets,"
+                  + " transit keys, CAs and policies through the API, without downtime.")
               .formatted(then, now));
     }
   }
@@ -276,7 +279,8 @@ public final class SnapshotMerge {
       }
       if (!correct) {
         throw new ExplainedException(
-            "The merged snapshot has other data than it should, so it wasn't sent. Please report this bug.");
+            "The merged snapshot doesn't contain the expected data, so it wasn't sent to"
+                + " Vault. Please report this bug.");
       }
     }
   }

@@ -102,7 +102,8 @@ public final class SnapshotRewriter {
   private void keepSeal() throws IOException {
     if (!target.entries().containsKey(SealedSnapshot.ROOT_KEY)) {
       throw new ExplainedException(
-          "This cluster still has its unseal keys from before Vault 1.3. Run 'vault operator rekey', and try again.");
+          "This cluster's unseal keys use the legacy format from before Vault 1.3. Run"
+              + " 'vault operator rekey', and try again.");
     }
     takeFromTarget(SEAL);
     changes.replace(SealedSnapshot.ROOT_KEY, Optional.of(target.seal(snapshot.rootKeys())));

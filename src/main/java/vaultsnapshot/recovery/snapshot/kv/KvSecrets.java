@@ -253,7 +253,7 @@ public record KvSecrets(Namespace namespace) {
     return KvMount.of(engine.get(), namespace)
         .orElseThrow(() ->
             new ExplainedException(
-                "%s is an engine of the type %s, which has no KV secrets."
+                "%s is a secrets engine of type %s, so it has no KV secrets."
                     .formatted(engine.get().path(), engine.get().type())));
   }
 
@@ -282,7 +282,8 @@ public record KvSecrets(Namespace namespace) {
       if (!withoutData.equals(path)) {
         mistakes.put(
             withoutData,
-            "%s isn't in this snapshot, but %s is. Type the path without 'data/' or 'metadata/'."
+            ("%s isn't in this snapshot, but %s is. Specify the path without 'data/' or"
+                    + " 'metadata/'.")
                 .formatted(path, withoutData));
       }
       String folder = path.endsWith("/") ? path : path + "/";
@@ -304,7 +305,8 @@ public record KvSecrets(Namespace namespace) {
   }
 
   private String isFolder(String path) {
-    return "%s is a folder. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
+    return ("%s is a path that contains secrets, not a secret. List them with 'kv list'. To"
+            + " recover all of them, end the path with a slash.")
         .formatted(path);
   }
 }

@@ -98,7 +98,8 @@ public final class KvVersions {
           path(lost),
           () -> {
             throw new ExplainedException(
-                "The snapshot lacks its data. Choose another snapshot with --snapshot.");
+                "This secret's data is missing from the snapshot. Choose another snapshot"
+                    + " with --snapshot.");
           });
     }
   }

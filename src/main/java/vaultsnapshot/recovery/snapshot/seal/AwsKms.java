@@ -49,7 +49,8 @@ final class AwsKms implements KeyService {
     Matcher arn = ARN.matcher(keyArn);
     if (!arn.matches()) {
       throw new ExplainedException(
-          "The snapshot names no valid KMS key, so it can't be decrypted. Use another snapshot.");
+          "The snapshot doesn't reference a valid KMS key, so it can't be decrypted. Use"
+              + " another snapshot.");
     }
     // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
     Optional<String> replica = replicaInUsersRegion(keyArn);
@@ -65,12 +66,12 @@ final class AwsKms implements KeyService {
       return decrypt(kms, keyArn, wrappedKey, beforeUse);
     } catch (InvalidCiphertextException | IncorrectKeyException notOfThisKey) {
       throw DamagedArchiveException.unusable(
-          "it names the KMS key %s, but that key didn't encrypt it"
+          "it references the KMS key %s, but wasn't encrypted with that key"
               .formatted(Printable.line(keyArn)));
     } catch (SdkException failure) {
       throw new UnavailableKeyException(
           Printable.line(
-              "AWS KMS didn't decrypt: %s%s".formatted(explain(failure, keyArn), aboutReplica)),
+              "AWS KMS decryption failed: %s%s".formatted(explain(failure, keyArn), aboutReplica)),
           failure);
     }
   }
@@ -91,10 +92,12 @@ final class AwsKms implements KeyService {
 
   private static String describeReplica(SdkException failure, String replicaArn) {
     if (failure instanceof NotFoundException) {
-      return " There is no replica %s. If the key has one elsewhere, set AWS_REGION to a replica's Region."
+      return (" The replica key %s doesn't exist. If the key is replicated elsewhere, set"
+              + " AWS_REGION to a replica's Region.")
           .formatted(replicaArn);
     }
-    return " The replica in your Region didn't decrypt either: " + explain(failure, replicaArn);
+    return " Decryption with the replica key in your Region also failed: "
+        + explain(failure, replicaArn);
   }
 
   /** Leaves out the key's ARN, which the user has seen before the request. */

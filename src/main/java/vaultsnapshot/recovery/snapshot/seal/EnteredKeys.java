@@ -82,12 +82,13 @@ public final class EnteredKeys implements AutoCloseable {
 
   private String describeProblem(List<byte[]> found, byte[] decoded) {
     if (found.stream().anyMatch(key -> keys.stream().anyMatch(old -> Arrays.equals(old, key)))) {
-      return "It was entered before.";
+      return "You already entered this key.";
     }
     if (!found.isEmpty()) {
       return request.kind() == KeyRequest.Kind.STATIC
-          ? "It is a recovery key, which can't open a snapshot. Enter the key in the server's configuration."
-          : "A part of it is missing, or it belongs to a cluster with another number of %ss."
+          ? "It is a recovery key, which can't decrypt a snapshot. Enter the static seal key"
+              + " from the server's configuration."
+          : "It is incomplete, or belongs to a cluster with a different number of %ss."
               .formatted(request.noun());
     }
     return decoded.length > MIN_PGP_BYTES

@@ -56,7 +56,7 @@ public record Seal(String type, String keyId, ByteBuffer rootKey) {
 
   /** Names the key for people. Some seals store only its version. */
   public String keyName() {
-    return stableKeyId().isEmpty() ? "that the snapshot's cluster had" : Printable.line(keyId);
+    return stableKeyId().isEmpty() ? "used by the source cluster" : Printable.line(keyId);
   }
 
   /** Returns whether people enter the key that opens a snapshot. Otherwise a service has it. */

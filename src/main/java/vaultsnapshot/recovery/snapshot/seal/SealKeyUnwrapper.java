@@ -35,7 +35,8 @@ public interface SealKeyUnwrapper {
 
   /** Says what to do if {@link #decrypt} returns nothing for a message without a wrapped key. */
   default String wrongKeyAdvice() {
-    return "These unseal keys don't open the snapshot. Check for typing errors, and use the keys that were valid when the snapshot was taken. Each rekey changes them.";
+    return "These unseal keys don't decrypt the snapshot. Check for typos, and use the keys"
+        + " that were valid when the snapshot was taken. Each rekey changes them.";
   }
 
   /** Creates the key of a Shamir or static seal, which has only one. */

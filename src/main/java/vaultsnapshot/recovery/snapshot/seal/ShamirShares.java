@@ -65,7 +65,7 @@ public final class ShamirShares {
     }
     int[] x = shares.stream().mapToInt(share -> share[share.length - 1] & 0xff).toArray();
     if (Arrays.stream(x).distinct().count() < x.length) {
-      throw new WrongKeyException("An unseal key was entered twice. Enter different ones.");
+      throw new WrongKeyException("An unseal key was entered twice. Enter each key only once.");
     }
     byte[] key = new byte[KEY_BYTES];
     for (int i = 0; i < x.length; i++) {

@@ -53,7 +53,9 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return "This transit key isn't the right one. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot was sealed with another key, list both in any order: KEY1,KEY2."
+    return ("This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to key_name from"
+            + " the cluster's seal block. If the snapshot was sealed with another key, list both"
+            + " in any order: KEY1,KEY2.")
         .formatted(PREFIX);
   }
 
@@ -121,8 +123,10 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   private static String advice(VaultResponse response) {
     return response.body().contains("too old")
-        ? "This needs an old version of the key. On the transit server, lower the key's min_decryption_version."
-        : "Check that this server is unsealed and has the key, and that %sTOKEN may update %s."
+        ? "Decryption requires an older version of the transit key. On the transit server,"
+            + " lower the key's min_decryption_version."
+        : ("Check that the transit server is unsealed and has the key, and that %sTOKEN has"
+                + " the 'update' capability on %s.")
             .formatted(PREFIX, response.request().path().substring("/v1/".length()));
   }
 
@@ -137,13 +141,14 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     });
     Environment environment = new Environment(own, new Problems());
     environment.required("VAULT_ADDR", "the address of the server with the transit key");
-    String token = environment.required("VAULT_TOKEN", "a token that may use the key");
+    String token =
+        environment.required("VAULT_TOKEN", "a token with permission to use the transit key");
     String keys = environment.required("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
     String mount = environment.text("VAULT_MOUNT_PATH").orElse("transit").replaceAll("^/|/$", "");
     if (!keys.matches("|%s(,%s)*".formatted(NAME, NAME))) {
       environment
           .problems()
-          .add("VAULT_KEY_NAME", "is invalid. Set it to one key's name, or to two with a comma");
+          .add("VAULT_KEY_NAME", "is invalid. Set it to one key name, or two separated by a comma");
     }
     if (!mount.matches("%s(/%s)*".formatted(NAME, NAME))) {
       environment

@@ -83,7 +83,7 @@ public final class Keyring implements AutoCloseable {
     byte[] key = isEncrypted(value) ? keys.get(ByteBuffer.wrap(value).getInt()) : null;
     if (key == null) {
       throw DamagedArchiveException.unusable(
-          entryKey + " isn't encrypted with a key of the cluster");
+          entryKey + " isn't encrypted with any key in the cluster's keyring");
     }
     return decrypt(entryKey, value, key);
   }

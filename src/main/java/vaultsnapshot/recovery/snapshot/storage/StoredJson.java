@@ -38,14 +38,14 @@ public final class StoredJson {
       }
       if (json.length > EntryLimit.MAX_BYTES) {
         throw new ExplainedException(
-            "%s can't be read, because it has more than %d MiB when it is decompressed."
+            "%s can't be read, because it exceeds %d MiB when decompressed."
                 .formatted(name, EntryLimit.MAX_BYTES >> 20));
       }
     }
     return Json.object(new String(json, StandardCharsets.UTF_8))
         .orElseThrow(() ->
             new ExplainedException(
-                "%s can't be read. Only JSON objects with at most %,d levels can."
+                ("%s can't be read. It must be a JSON object nested at most %,d levels" + " deep.")
                     .formatted(name, Json.MAX_DEPTH)));
   }
 
@@ -77,7 +77,8 @@ public final class StoredJson {
   /** Returns the error for an entry that can't be parsed. It has nothing of the content. */
   public static ExplainedException unknownForm(String name) {
     return new ExplainedException(
-        "%s is stored in a form that this version of vault-snapshot doesn't know. Use a newer version, or another snapshot."
+        ("%s is stored in a format that this version of the CLI doesn't recognize."
+                + " Use a newer version, or another snapshot.")
             .formatted(Printable.line(name)));
   }
 }

@@ -79,7 +79,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
       return unsealWithSeal(snapshot, owner);
     } catch (UnavailableKeyException onlyForThisSnapshot) {
       throw DamagedArchiveException.unusable(
-          "the cluster's KMS key works, but not for %s. So no spare key is used"
+          ("the cluster's KMS key is available but doesn't decrypt %s, so the CLI"
+                  + " won't fall back to a spare key")
               .formatted(Printable.line(snapshot.location())));
     }
   }
@@ -103,9 +104,8 @@ public final class SnapshotUnsealer implements AutoCloseable {
     } catch (UnavailableKeyException | WrongKeyException failure) {
       String what =
           owner == Owner.RUNNING_CLUSTER
-              ? "The running cluster has the seal '%s', and the command can't use it. "
-                  .formatted(seal.type())
-              : "The snapshot %s has the seal '%s', and can't be decrypted with it. "
+              ? "Can't use the running cluster's '%s' seal. ".formatted(seal.type())
+              : "The snapshot %s can't be decrypted with its '%s' seal. "
                   .formatted(snapshot.location(), seal.type());
       throw new UnavailableKeyException(Printable.line(what) + failure.getMessage(), failure);
     }
@@ -186,7 +186,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       return unseal(older);
     }
     String failure =
-        "The snapshot %s can't be checked for changes. %s"
+        "The snapshot %s can't be checked for tampering. %s"
             .formatted(Printable.line(older.location()), unavailable.getMessage());
     if (older.seal().allowsSpareKey()) {
       Optional<OpenSnapshot> opened = spare.insteadOf(services.of(older.seal()), older, failure);

@@ -70,7 +70,9 @@ final class SpareKeyUnsealer implements AutoCloseable {
     if (fitting.isEmpty()) {
       List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
-          "%s\nNo spare key can be used, because the snapshot names another KMS key than theirs: %s. It comes from another cluster or time, or is forged."
+          ("%s\nNo spare key can be used, because the spare keys were created for a"
+                  + " different KMS key: %s. The snapshot comes from another"
+                  + " cluster or period, or has been tampered with.")
               .formatted(failure, Problems.firstOf(kmsKeys, ", ")));
     }
     return fitting;

@@ -230,7 +230,7 @@ final class ProductOptionsIT {
             (row.widensAccess() ? report.wider() : report.leftOut())
                 .stream()
                     .noneMatch(line ->
-                        line.contains("lacks " + row.name() + ", so")
+                        line.contains("doesn't support " + row.name() + ", so")
                             && (row.place().key().isEmpty()
                                 || line.matches(".*: .*" + place(row) + ".*"))))
         .extracting(row -> place(row) + " " + row.name())

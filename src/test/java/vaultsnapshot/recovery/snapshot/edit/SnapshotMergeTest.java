@@ -107,7 +107,7 @@ final class SnapshotMergeTest {
   /** A cluster with two engines on one path seals itself for good. */
   @Test
   void engineInTheSamePathIsRefused() throws Exception {
-    assertThatPathIsRefused("gone/sub/", "new", "gone/sub/, and gone/ can't exist beside it");
+    assertThatPathIsRefused("gone/sub/", "new", "gone/sub/, which conflicts with the path gone/");
   }
 
   @Test
@@ -147,7 +147,7 @@ final class SnapshotMergeTest {
     enabledAgain.remove("options");
     OpenSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
 
-    assertThatThrownBy(() -> merge(used, "gone/")).hasMessageContaining("with data");
+    assertThatThrownBy(() -> merge(used, "gone/")).hasMessageContaining("contains data");
   }
 
   @Test
@@ -162,7 +162,7 @@ final class SnapshotMergeTest {
               merge(present, "gone/")
                   .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
           .as(key)
-          .hasMessageContaining("other data than it should");
+          .hasMessageContaining("doesn't contain the expected data");
     }
   }
 
@@ -178,7 +178,7 @@ final class SnapshotMergeTest {
               merge(present, "gone/")
                   .writeMerged(present, new ByteArrayOutputStream(), wrong.archive()))
           .as(key)
-          .hasMessageContaining("other data than it should");
+          .hasMessageContaining("doesn't contain the expected data");
     }
   }
 
@@ -197,7 +197,7 @@ final class SnapshotMergeTest {
             () -> merge.writeMerged(withEntry(present, key, "rotated"), out, planned.archive()))
         .hasMessage("item has changed since you started. Run the command again.");
     assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
-        .hasMessageContaining("other data than it should");
+        .hasMessageContaining("doesn't contain the expected data");
     assertThatThrownBy(() ->
             newMerge(planned, older(present), List.of(), List.of(change(key, "gone/", "planned")))
                 .writeMerged(planned, out, planned.archive()))

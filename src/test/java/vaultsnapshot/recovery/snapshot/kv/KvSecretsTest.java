@@ -36,7 +36,7 @@ final class KvSecretsTest {
     try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
       KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
       assertThatThrownBy(() -> secrets.read("secret/app/", Optional.empty()))
-          .hasMessageContaining("secret/app/ is a folder");
+          .hasMessageContaining("secret/app/ is a path that contains secrets");
     }
   }
 

@@ -26,7 +26,7 @@ final class ShamirSharesTest {
   @Test
   void shareThatIsEnteredTwiceIsRefused() {
     assertThatThrownBy(() -> combine(SHARES.get(0), SHARES.get(1), SHARES.get(0)))
-        .hasMessage("An unseal key was entered twice. Enter different ones.");
+        .hasMessage("An unseal key was entered twice. Enter each key only once.");
   }
 
   @Test
