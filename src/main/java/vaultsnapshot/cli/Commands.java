@@ -53,15 +53,15 @@ import vaultsnapshot.core.errors.InvalidInputException;
 @Command(
     name = "vault-snapshot",
     mixinStandardHelpOptions = true,
-    header = "Back up Vault and OpenBao clusters to S3, and get their data back.",
+    header = "Back up Vault and OpenBao clusters to S3, and recover their data.",
     customSynopsis = "vault-snapshot COMMAND [OPTIONS]",
     footer = {
       "  vault-snapshot status",
       "  vault-snapshot diff newest",
       "  vault-snapshot recover secret/app/db",
       "",
-      "Commands find the bucket by samconfig.toml in the current folder, by --cluster,",
-      "or by SNAPSHOT_BUCKET and CLUSTER_NAME. They reach Vault as 'vault' does.",
+      "The bucket is taken from ./samconfig.toml, --cluster, or SNAPSHOT_BUCKET and",
+      "CLUSTER_NAME. Vault connections use the same settings as the 'vault' CLI.",
       "Variables: AWS_REGION, AWS_PROFILE, VAULT_ADDR, VAULT_TOKEN, VAULT_CACERT,",
       "VAULT_TLS_SERVER_NAME, VAULT_HEADERS, VAULT_CLIENT_CERT and _KEY (also with",
       "BAO_), HTTPS_PROXY, NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING, NO_COLOR.",
@@ -109,7 +109,9 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     int exitCode = new Commands(context.hiding(secrets)).commandLine(arguments).execute(arguments);
     if (exitCode != ExitCode.SUCCESS && !secrets.isEmpty()) {
       context.warn(
-          "Warning: An argument looks like a token or a key. If it is one, remove it from your shell's history. Commands ask for keys when they need them, and take the token from 'vault login' or VAULT_TOKEN.");
+          "Warning: An argument looks like a token or a key. If it is one, remove it from"
+              + " your shell history. Commands prompt for keys when they need them, and read the"
+              + " token from 'vault login' or VAULT_TOKEN.");
     }
     return exitCode;
   }
@@ -213,7 +215,8 @@ public record Commands(CommandContext context) implements Callable<Integer> {
     Optional<String> cluster = context.cluster().option();
     if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
       throw new ParameterException(
-          command, "--cluster needs a cluster's name. 'vault-snapshot status' shows all names.");
+          command,
+          "--cluster requires a cluster name. 'vault-snapshot status' lists all" + " clusters.");
     }
     try {
       aws.apply();

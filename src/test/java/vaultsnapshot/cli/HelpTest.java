@@ -76,11 +76,11 @@ final class HelpTest {
         .containsSubsequence(
             "Set up:",
             "  setup",
-            "watch:",
+            "monitor:",
             "  status",
-            "Look into snapshots:",
+            "Inspect snapshots:",
             "  diff",
-            "Get data back:",
+            "Recover data:",
             "  recover",
             "  undo",
             "  restore");

@@ -73,8 +73,8 @@ final class LostKmsKeyIT {
     assertThat(read.err())
         .contains(
             "If you can, enable it",
-            "whether the snapshot was forged",
-            "S3 stored this object at 20")
+            "Without KMS, the snapshot can't be checked for tampering",
+            "uploaded to S3 at 20")
         .containsOnlyOnce("arn:aws:kms")
         .hasSizeLessThan(800);
   }
@@ -115,7 +115,7 @@ final class LostKmsKeyIT {
     Instant stored =
         AWS.s3().headObject(head -> head.bucket(vault.bucket).key(late)).lastModified();
     assertThat(succeed(cli.answer(recoveryKeys, "verify", late, "--decrypt")).err())
-        .contains("S3 stored this object at " + stored);
+        .contains("uploaded to S3 at " + stored);
   }
 
   /** The older spare key has its own number of keys. */
@@ -128,7 +128,9 @@ final class LostKmsKeyIT {
   void spareKeyInAFileNeedsNoBucket() {
     CommandRunner withoutBucket = new CommandRunner(Map.of());
     assertThat(withoutBucket.run("usage", oldSnapshot).err())
-        .contains("The snapshot " + oldSnapshot + " can't be decrypted with its 'awskms' seal", "--spare-key FILE");
+        .contains(
+            "The snapshot " + oldSnapshot + " can't be decrypted with its 'awskms' seal",
+            "--spare-key FILE");
     succeed(withoutBucket.answer(recoveryKeys, "usage", oldSnapshot, "--spare-key", file));
   }
 

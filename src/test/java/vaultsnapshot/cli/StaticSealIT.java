@@ -90,7 +90,9 @@ final class StaticSealIT {
     Result checked = succeed(diff(withRecoveryKeys, beforeRotation, "second", "first"));
 
     assertThat(checked.out()).contains("+ kv/");
-    assertThat(checked.err()).contains("earlier static seal key 'first'").doesNotContain("forged");
+    assertThat(checked.err())
+        .contains("earlier static seal key 'first'")
+        .doesNotContain("tampered with");
   }
 
   @Test
@@ -98,7 +100,7 @@ final class StaticSealIT {
     Result unchecked = succeed(diff(withRecoveryKeys, beforeRotation, "second"));
 
     assertThat(unchecked.out()).contains("+ kv/");
-    assertThat(unchecked.err()).contains("the snapshot is forged");
+    assertThat(unchecked.err()).contains("the snapshot has been tampered with");
   }
 
   private static Result diff(LocalCluster cluster, String snapshot, String... keyIds) {

@@ -121,10 +121,11 @@ final class TerminalIT {
 
     String plain = Files.readString(folder.resolve("errors")).replace("\n", "\r\n");
     assertThat(plain)
-        .startsWith("Argument 2 is one too many for 'list'. It isn't shown")
+        .startsWith("Argument 2 is unexpected: too many arguments for 'list'. It isn't shown")
         .doesNotContain("\u001b");
     assertThat(output)
-        .startsWith("\u001b[31mArgument 2 is one too many for 'list'. It isn't\r\nshown")
+        .startsWith(
+            "\u001b[31mArgument 2 is unexpected: too many arguments for\r\n'list'. It isn't shown")
         .endsWith(plain)
         .containsOnlyOnce("\u001b[31m");
   }

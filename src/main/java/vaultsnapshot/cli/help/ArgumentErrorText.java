@@ -59,7 +59,8 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
       return describeOption(argument);
     }
     if (commandNames().isEmpty()) {
-      return "%s is one too many for '%s'. It isn't shown, because it may be a secret. %s"
+      return ("%s is unexpected: too many arguments for '%s'. It isn't shown, because it may"
+              + " be a secret. %s")
           .formatted(position(argument), command().name(), NEVER);
     }
     if (!SHORT_WORD.matcher(argument).matches()) {
@@ -167,18 +168,18 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
 
   /** Returns the message without the argument that isn't a number, a date or another known form. */
   private String withoutValues() {
-    String message = Optional.ofNullable(failure.getMessage()).orElse("Wrong arguments.");
+    String message = Optional.ofNullable(failure.getMessage()).orElse("Invalid arguments.");
     String value = Optional.ofNullable(failure.getValue()).orElse("");
     ArgSpec place = failure.getArgSpec();
     if (place != null && !value.isEmpty()) {
       String name = place instanceof OptionSpec option ? option.longestName() : place.paramLabel();
       Class<?> type = place.auxiliaryTypes()[0];
       if (type.isEnum()) {
-        return "%s: needs one of: %s."
+        return "%s: must be one of: %s."
             .formatted(name, String.join(", ", place.completionCandidates()));
       }
       if (type == int.class || type == Long.class) {
-        return name + ": needs a whole number.";
+        return name + ": must be a whole number.";
       }
     }
     return value.isEmpty()

@@ -13,7 +13,7 @@ import vaultsnapshot.cli.terminal.ExitCode;
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
-    header = "Let bash or zsh complete commands and options.",
+    header = "Generate a completion script for bash or zsh.",
     description = "Add the line for your shell to ~/.bashrc or ~/.zshrc.",
     footer = {
       "  source <(vault-snapshot completion bash)",

@@ -21,10 +21,11 @@ public final class Overview {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Set up", List.of("setup", "check", "spare-key")),
-          new Group("Back up and watch", List.of("status", "backup", "snapshot", "list", "verify")),
-          new Group("Look into snapshots", List.of("diff", "kv", "open", "usage")),
-          new Group("Get data back", List.of("recover", "undo", "restore", "end-pause", "raft")),
-          new Group("This program", List.of("help", "version", "completion")));
+          new Group(
+              "Back up and monitor", List.of("status", "backup", "snapshot", "list", "verify")),
+          new Group("Inspect snapshots", List.of("diff", "kv", "open", "usage")),
+          new Group("Recover data", List.of("recover", "undo", "restore", "end-pause", "raft")),
+          new Group("Other commands", List.of("help", "version", "completion")));
 
   private Overview() {}
 

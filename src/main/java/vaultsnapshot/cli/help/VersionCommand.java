@@ -10,7 +10,7 @@ import vaultsnapshot.core.config.Version;
 @Command(
     name = "version",
     mixinStandardHelpOptions = true,
-    header = "Show the version of this program.",
+    header = "Show the CLI version.",
     footer = {"  vault-snapshot version", "  vault-snapshot --version"})
 public record VersionCommand(CommandContext context) implements Callable<Integer> {
   @Override

@@ -28,7 +28,7 @@ public final class SecretPath implements ITypeConverter<String> {
   @Override
   public String convert(String text) {
     if (strip(text).isEmpty()) {
-      throw new TypeConversionException("Type a secret's path, such as secret/app/db");
+      throw new TypeConversionException("Specify a secret's path, such as secret/app/db");
     }
     return text.stripLeading().replaceAll("/+", "/").replaceFirst("^/", "");
   }

@@ -36,14 +36,15 @@ public final class SnapshotArgument {
         .orElseThrow(() ->
             new InvalidInputException(
                 "Arguments",
-                "SNAPSHOT is missing. Type 'newest', a time or a file. 'vault-snapshot list' shows all snapshots."));
+                "SNAPSHOT is missing. Specify 'newest', a time or a file. 'vault-snapshot"
+                    + " list' shows all snapshots."));
   }
 
   private static Optional<String> either(Optional<String> argument, Optional<String> option)
       throws InvalidInputException {
     if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {
       throw new InvalidInputException(
-          "--snapshot", "names another snapshot than the argument. Name only one");
+          "--snapshot", "conflicts with the SNAPSHOT argument. Specify only one");
     }
     return argument.or(() -> option).map(new RelativeTime()::convert);
   }

@@ -8,7 +8,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 public final class YesOption {
   @Option(
       names = {"-y", "--yes"},
-      description = "Answer the final question with yes. Other questions are still asked.")
+      description = "Skip the final confirmation. Other prompts still appear.")
   private boolean yes;
 
   /** For commands whose final question is the host name, which only {@code --confirm} answers. */
@@ -28,7 +28,7 @@ public final class YesOption {
   public boolean confirms(CommandContext context, String question)
       throws IOException, InterruptedException {
     if (yes) {
-      context.print(question + " Yes, because of --yes.");
+      context.print(question + " Confirmed by --yes.");
       return true;
     }
     return context.confirms(question);

@@ -77,7 +77,8 @@ final class NextSteps {
     ClusterComparison comparison = plan.comparison();
     String report = RestoreTexts.report(plan.replacement().report(), folding);
     boolean newCluster = comparison.newCluster() && !plan.isRewritten();
-    String outcome = newCluster && result.sealed()
+    String outcome =
+        newCluster && result.sealed()
             ? "The node accepted the snapshot and sealed itself.\n" + report
             : headline(result, report) + report + checks(result, folding) + pause(plan, result);
     outcome += RestoreTexts.reminders(plan);

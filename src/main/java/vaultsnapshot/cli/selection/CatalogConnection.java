@@ -114,7 +114,7 @@ To see how it has changed, run:
 
   private static String whyNoFile(Path path) {
     if (Files.isDirectory(path)) {
-      return "'%s' is a folder, not a file";
+      return "'%s' is a directory, not a file";
     }
     return Files.exists(path)
         ? "'%s' is a pipe or a device. Save the snapshot as a file first"
@@ -167,18 +167,19 @@ To see how it has changed, run:
       found = describe(overview, true);
       if (overview.clusters().isEmpty()) {
         found +=
-            "\nIf its snapshots were deleted, 'list' then names those that can be brought back.";
+            "\nIf the cluster's snapshots were deleted, 'list' will then show which ones"
+                + " can be undeleted.";
       }
     } catch (BucketException failure) {
       // Credentials can be limited to one folder.
       if (failure.status() != 403) {
         throw failure;
       }
-      found = "The search for it failed: " + failure.getMessage();
+      found = "Searching the bucket for clusters failed: " + failure.getMessage();
     }
     throw new InvalidInputException(
         "Settings",
-        "CLUSTER_NAME isn't set. Set it to the cluster's folder in the bucket. " + found);
+        "CLUSTER_NAME isn't set. Set it to the cluster's prefix in the bucket. " + found);
   }
 
   private static CatalogConnection open(CommandContext context, Map<String, String> replaced)
@@ -190,7 +191,9 @@ To see how it has changed, run:
     if (settings.bucket().isEmpty()) {
       environment
           .problems()
-          .add("Or add --cluster NAME,", "which finds the bucket by the cluster's stack.");
+          .add(
+              "Or add --cluster NAME,",
+              "which looks up the bucket in the cluster's CloudFormation stack.");
     }
     environment.problems().throwIfAny("Settings");
     return new CatalogConnection(settings, connect(context, settings));
@@ -236,11 +239,13 @@ To see how it has changed, run:
       lines.add(
           "Clusters in %s: %s"
               .formatted(
-                  overview.complete() ? "the bucket" : "the bucket's first folders",
+                  overview.complete() ? "the bucket" : "the bucket (partial list)",
                   overview.clusters().isEmpty() ? "none" : String.join(", ", overview.clusters())));
     }
     if (!overview.foreignKeys().isEmpty()) {
-      lines.add("The bucket has snapshots of other tools. To use one, type its address, such as:");
+      lines.add(
+          "The bucket contains snapshots from other tools. To use one, specify its S3 URI,"
+              + " such as:");
       overview.foreignKeys().reversed().stream()
           .limit(MAX_EXAMPLES)
           .forEach(key -> lines.add("  " + Printable.shellWord(settings.location(key))));
@@ -258,8 +263,11 @@ To see how it has changed, run:
     return new InvalidInputException(
         "Unknown snapshot '" + text + "'",
         Files.isDirectory(Path.of(text))
-            ? "it is a folder. Name the file in it"
-            : "it is neither a file nor a snapshot's name, label, key or address. Type 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z, or a key that 'vault-snapshot list' shows. A snapshot of another tool needs its whole s3:// address.");
+            ? "it is a directory. Specify a snapshot file"
+            : "it is neither a file nor a snapshot's name, label, key or S3 URI. Specify"
+                + " 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z,"
+                + " or a key from 'vault-snapshot list'. For a snapshot from another tool, use"
+                + " the full s3:// URI.");
   }
 
   @Override

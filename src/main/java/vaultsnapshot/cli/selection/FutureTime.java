@@ -33,8 +33,7 @@ public final class FutureTime {
     if (context.terminal()) {
       refuseAsStart(context, "Arguments", argument);
     } else if (isFuture(context, argument)) {
-      context.warn(
-          "Warning: %s. The newest snapshot is used.".formatted(explain(context, argument)));
+      context.warn("Warning: %s. Using the newest snapshot.".formatted(explain(context, argument)));
     }
   }
 

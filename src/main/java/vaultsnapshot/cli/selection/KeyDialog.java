@@ -58,23 +58,32 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
       case UnsealNotice.HasTwoKeys _ ->
-          "The snapshot's checksums are sealed with another key than its data. If the cluster never had both keys, the snapshot is forged.";
+          "The snapshot's checksums and its data are sealed with different keys. Unless"
+              + " the cluster has used both keys, the snapshot has been tampered with.";
       case UnsealNotice.NotChecked(Seal seal) ->
-          "The snapshot isn't checked for forgery, because the key of its seal '%s' isn't available. If the cluster never had that seal and key, the snapshot is forged."
+          ("The snapshot can't be checked for tampering, because the key of its '%s' seal"
+                  + " isn't available. If the cluster never used that seal and key, the snapshot has"
+                  + " been tampered with.")
               .formatted(Printable.line((seal.type() + " " + seal.keyId()).strip()));
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
-          "The snapshot of %s needs other keys.".formatted(takenAt);
+          "The snapshot from %s requires different keys.".formatted(takenAt);
       case UnsealNotice.NeedsFormerKey(Instant takenAt, String id) ->
-          "The snapshot of %s was sealed with the earlier static seal key '%s'. Enter that key to check the snapshot, or an empty line if you no longer have it."
+          ("The snapshot from %s was sealed with the earlier static seal key '%s'. Enter"
+                  + " that key to check the snapshot for tampering, or an empty line if you no"
+                  + " longer have it.")
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Using a spare key for the snapshot %s. It can't show whether the snapshot was forged.%s"
+          ("Using a spare key for the snapshot %s. Without KMS, the snapshot can't be"
+                  + " checked for tampering.%s")
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
-          "Opened with a spare key, and not checked for forgery." + describeStoring(source);
+          "Decrypted with a spare key, and not checked for tampering." + describeStoring(source);
       case UnsealNotice.RecoveryKeysReplaced(String times) ->
-          "The cluster's recovery keys may have been replaced. Use the keys that were valid when a spare key was created: %s. While KMS works, create one for the present keys with 'vault-snapshot spare-key'."
+          ("The cluster's recovery keys may have been replaced. Use the keys that were"
+                  + " valid when a spare key was created: %s. While KMS still works, run"
+                  + " 'vault-snapshot spare-key' to create a spare key for the current recovery"
+                  + " keys.")
               .formatted(times);
     };
   }
@@ -84,7 +93,8 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     if (source.storedAt().isEmpty()) {
       return "";
     }
-    return " S3 stored this object at %s. If that is much later than its backup ran, don't trust it."
+    return (" It was uploaded to S3 at %s. If that is much later than the backup ran, don't"
+            + " trust the snapshot.")
         .formatted(source.storedAt().get());
   }
 }

@@ -73,7 +73,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
                   .formatted(line, request.noun(), withoutPeriod(problem.get()));
         }
         if (terminal) {
-          context.note("This can't be used as the next key. " + problem.get());
+          context.note("Key not accepted. " + problem.get());
         }
       } else if (keys.areEnough()) {
         try {
@@ -83,7 +83,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           if (terminal) {
             context.note(
                 keys.mayNeedMore()
-                    ? "These keys are too few for some spare keys, and the others didn't open the snapshot."
+                    ? "These recovery keys haven't decrypted the snapshot yet. Some spare"
+                        + " keys require more key shares."
                     : message);
           } else if (keys.mayNeedMore()) {
             tried = ". " + withoutPeriod(message);
@@ -134,7 +135,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
   private String explain(WrongKeyException wrong) {
     if (request.owner() == KeyRequest.Owner.RUNNING_CLUSTER
         && request.kind() == KeyRequest.Kind.UNSEAL) {
-      return "These aren't the cluster's present unseal keys. Check for typing errors.";
+      return "These aren't the cluster's current unseal keys. Check for typos.";
     }
     return wrong.getMessage();
   }

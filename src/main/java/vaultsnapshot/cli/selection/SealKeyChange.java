@@ -22,7 +22,8 @@ public final class SealKeyChange {
       case EarlierKeys.SameKey _ -> Optional.empty();
       case EarlierKeys.NoEarlierSnapshot _ -> {
         context.note(
-            "There is no earlier snapshot to compare the key with. Check that the key below is your cluster's.");
+            "There is no earlier snapshot to compare the seal key with. Check that the key"
+                + " below is your cluster's.");
         yield Optional.empty();
       }
       case EarlierKeys.OtherKey(SnapshotName earlier, Seal other) ->
@@ -45,10 +46,10 @@ public final class SealKeyChange {
 
   private static String warning(Seal seal, SnapshotName earlier, String earlierKey) {
     return """
-    The snapshot is encrypted with another key than an earlier one:
+    The snapshot is encrypted with a different seal key than an earlier snapshot:
       This snapshot: %s
       %s: %s
-    If this isn't your cluster's key, somebody else has put the snapshot into the bucket.\
+    If this isn't your cluster's key, someone else uploaded the snapshot to the bucket.\
     """
         .formatted(Printable.line(seal.keyId()), earlier.key(), Printable.line(earlierKey));
   }

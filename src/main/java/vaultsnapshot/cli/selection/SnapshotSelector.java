@@ -50,7 +50,8 @@ public final class SnapshotSelector {
           .filter(local -> !local.getOffset().equals(ZoneOffset.UTC))
           .ifPresent(local ->
               context.note(
-                  "%s is read as UTC. Its snapshot is from %s, which is %s on this machine."
+                  ("%s is interpreted as UTC. The selected snapshot is from %s, which is %s"
+                          + " in your local time.")
                       .formatted(argument, local.toInstant(), local.toOffsetDateTime())));
     }
   }
@@ -104,7 +105,8 @@ public final class SnapshotSelector {
     if (newest.isEmpty()) {
       throw new ExplainedException(
           store.notFound()
-              + "\nIf snapshots were deleted, 'vault-snapshot list' names those that can be brought back.");
+              + "\nIf snapshots were deleted, 'vault-snapshot list' shows which ones can be"
+              + " undeleted.");
     }
     return newest.get();
   }

@@ -41,7 +41,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
       // People can mistake the option for a place to type a key.
       throw new InvalidInputException(
           "--spare-key",
-          "the file can't be read. Name the file that 'vault-snapshot spare-key' wrote");
+          "the file can't be read. Specify the file that 'vault-snapshot spare-key' wrote");
     }
   }
 
@@ -67,7 +67,8 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
           readAll(folder), "There is no spare key in %s. %s".formatted(location, ADVICE));
     } catch (ExplainedException unreadable) {
       return new Found(
-          List.of(), ADVICE + " The search in the bucket failed: " + unreadable.getMessage());
+          List.of(),
+          ADVICE + " Searching the bucket for spare keys failed: " + unreadable.getMessage());
     }
   }
 

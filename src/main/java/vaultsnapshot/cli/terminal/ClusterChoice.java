@@ -57,7 +57,8 @@ public final class ClusterChoice {
         .flatMap(SamConfig::findYaml)
         .ifPresent(yaml ->
             context.warn(
-                "Warning: %s isn't read, because this command knows only samconfig.toml. To use its account, add --profile and --region."
+                ("Warning: %s is ignored, because only samconfig.toml is supported. To use"
+                        + " the AWS account that it configures, add --profile and --region.")
                     .formatted(yaml)));
     return samConfig.isPresent() ? StackFinder.of(samConfig.get()) : new StackFinder(List.of());
   }
@@ -69,7 +70,8 @@ public final class ClusterChoice {
     if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
       throw new InvalidInputException(
           "--cluster",
-          "differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET, or leave out --cluster"
+          ("differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET,"
+                  + " or omit --cluster")
               .formatted(variable.get()));
     }
     if (isDecided) {
@@ -80,7 +82,8 @@ public final class ClusterChoice {
       // With both variables, people have named the cluster's bucket themselves.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
-            "Warning: SNAPSHOT_BUCKET is set, so the command uses %s, and doesn't ask the stack of %s for its bucket."
+            ("Warning: SNAPSHOT_BUCKET is set, so the bucket %s is used instead of the one"
+                    + " in the stack of %s.")
                 .formatted(given.text(BUCKET).orElseThrow(), option.get()));
       }
       return;

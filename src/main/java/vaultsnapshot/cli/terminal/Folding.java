@@ -50,7 +50,10 @@ public record Folding(int limit) {
     if (entries.size() <= Math.max(limit, 1)) {
       return entries;
     }
-    String count = limit == 0 ? "%d in all, which --all shows" : "and %d more, which --all shows";
+    String count =
+        limit == 0
+            ? "%d in total (use --all to list them)"
+            : "and %d more (use --all to list them)";
     return Stream.concat(
             entries.stream().limit(limit), Stream.of(count.formatted(entries.size() - limit)))
         .toList();
@@ -62,7 +65,7 @@ public record Folding(int limit) {
     int end = text.length() <= length ? -1 : text.lastIndexOf(' ', (int) length);
     return end < 0
         ? text
-        : "%s and %d more, which --all shows"
+        : "%s and %d more (use --all to list them)"
             .formatted(
                 text.substring(0, end),
                 text.substring(end).chars().filter(each -> each == ' ').count());

@@ -130,7 +130,10 @@ final class KvCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"plain/child/one, one is a path that contains secrets", "plain/, plain/ is a namespace"})
+  @CsvSource({
+    "plain/child/one, one is a path that contains secrets",
+    "plain/, plain/ is a namespace"
+  })
   void pathInANamespaceThatIsNoSecretIsExplained(String path, String error) {
     runWithNamespaces(cli, "get", path);
     assertThat(cli.err()).contains(error);
@@ -191,7 +194,7 @@ final class KvCommandTest {
       value = {
         "get|secret/data/app/db|secret/data/app/db isn't in this snapshot, but secret/app/db is.",
         "get|secret|secret is a path that contains secrets",
-        "get|''|Type a secret's path",
+        "get|''|Specify a secret's path",
         "get|secret/missing|secret/missing isn't in this snapshot.",
         "list|secret/missing|The snapshot contains no secrets at secret/missing."
       })

@@ -44,7 +44,7 @@ final class UsageCommandTest {
     String file = OpenableSnapshots.file("snapshot.snap").toString();
     assertThat(cli.run(List.of(), command, "other.snap", "--snapshot", file))
         .isEqualTo(ExitCode.USAGE);
-    assertThat(cli.err()).contains("Name only one");
+    assertThat(cli.err()).contains("Specify only one");
   }
 
   @Test

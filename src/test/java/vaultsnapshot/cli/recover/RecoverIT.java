@@ -484,8 +484,8 @@ final class RecoverIT {
     @CsvSource(
         quoteCharacter = '`',
         value = {
-          "``, Type a secret's path",
-          "/, Type a secret's path",
+          "``, Specify a secret's path",
+          "/, Specify a secret's path",
           "missing, `missing isn't in this snapshot. Its engines and login methods are: `",
           "spelling/data/app, but spelling/app is"
         })
@@ -725,7 +725,7 @@ final class RecoverIT {
 
       assertThat(refused.out())
           .as(refused.err())
-          .containsSubsequence("another key", ":111122223333:", ":000000000000:", "[y/N]");
+          .containsSubsequence("a different seal key", ":111122223333:", ":000000000000:", "[y/N]");
       assertThat(refused.err()).doesNotContain("Decrypting");
       assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     }
@@ -740,7 +740,7 @@ final class RecoverIT {
     @Test
     void restoreWarnsToo() {
       assertThat(cli.answer(answers(""), "restore", "newest", "--move").out())
-          .contains("another key");
+          .contains("a different seal key");
     }
 
     @Test
@@ -754,7 +754,7 @@ final class RecoverIT {
 
       assertThat(recoverWithKms("no").out())
           .contains("Missing in Vault")
-          .doesNotContain("another key");
+          .doesNotContain("a different seal key");
     }
   }
 

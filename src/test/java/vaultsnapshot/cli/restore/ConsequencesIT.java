@@ -181,7 +181,7 @@ final class ConsequencesIT {
             outcome.laterLease(),
             "auth/approle/login (role web): 1 token",
             "Restored.",
-            "Next steps:\n1. ",
+            "Next steps:\n1",
             ". Check the cluster.",
             "auth/approle/role/web/secret-id-accessor/destroy",
             ". Wait until these static roles",
