@@ -29,6 +29,7 @@
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <gson.version>2.15.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <httpclient.version>5.6.4</httpclient.version>
     <httpcore.version>5.4.3</httpcore.version>
@@ -167,6 +168,12 @@
       <classifier>linux-x86_64</classifier>
     </dependency>
     <!-- Libraries that only the command line uses. -->
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <version>${java-diff-utils.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

@@ -91,6 +91,9 @@ public final class DiffCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
+  @Option(names = "--patch", description = "Show a line diff below each policy.")
+  private boolean patch;
+
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
   @Spec private @Nullable CommandSpec spec;
@@ -108,6 +111,11 @@ public final class DiffCommand implements Callable<Integer> {
               ? "a snapshot and --since can't be used together"
               : "nothing to compare. Name one or two snapshots, or add --since TIME");
     }
+    if (patch && since.isPresent() && !json) {
+      throw new InvalidInputException(
+          "--patch",
+          "can't be used with --since, which only counts changes. Specify the snapshots to compare");
+    }
     FutureTime.refuseAsStart(
         context, since.isPresent() ? "--since" : "FROM", from.orElseGet(this::typedSince));
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context)) {
@@ -118,7 +126,7 @@ public final class DiffCommand implements Callable<Integer> {
           to.isPresent()
               ? betweenSnapshots(from.orElseThrow(), to.get(), unsealer)
               : withCluster(from.orElseThrow(), unsealer);
-      new DiffTexts(context, scope(), json).printChanges(interval, from.orElseThrow());
+      new DiffTexts(context, scope(), json, patch).printChanges(interval, from.orElseThrow());
       return ExitCode.SUCCESS;
     }
   }
@@ -223,7 +231,7 @@ public final class DiffCommand implements Callable<Integer> {
         newer.get().close();
       }
     }
-    new DiffTexts(context, scope(), json).printHistory(intervals, leftOut);
+    new DiffTexts(context, scope(), json, patch).printHistory(intervals, leftOut);
     return exitCode;
   }
 

@@ -14,8 +14,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.PolicyDiff;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.text.Amounts;
@@ -24,12 +27,13 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 
 /** Prints the results of {@code diff}: the changes to standard output, all else as notes. */
-public record DiffTexts(CommandContext context, Scope scope, boolean json) {
+record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patch) {
   /** One long path mustn't push the details of all lines to the right. */
   private static final int MAX_ALIGNED = 48;
 
@@ -72,9 +76,20 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
               .filter(length -> length <= MAX_ALIGNED)
               .max()
               .orElse(1);
-      for (Change change : diff.changes()) {
+      for (ChangedItem item : diff.items()) {
         context.printData(
-            ("%-" + width + "s  %s").formatted(start(change), details(change, diff)).strip());
+            ("%-" + width + "s  %s")
+                .formatted(start(item.change()), details(item.change(), diff))
+                .strip());
+        // As comments, these lines are skipped if the output is passed to --paths.
+        Layout layout = context.layouts().out();
+        item.policy()
+            .filter(_ -> patch)
+            .ifPresent(policy ->
+                Line.print(
+                    PolicyDiff.render("#   ", policy.before(), policy.after(), layout),
+                    context.out(),
+                    layout));
       }
     }
     notes(diff).forEach(context::note);
@@ -119,7 +134,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
             ? RecordJson.print(
                     Json.of(
                         "intervals",
-                        intervals.stream().map(DiffTexts::toJson).toList(),
+                        intervals.stream().map(this::toJson).toList(),
                         "leftOut",
                         leftOut))
                 .strip()
@@ -201,7 +216,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
   }
 
   /** Describes a change, without its time. */
-  public static List<String> details(Change change) {
+  private static List<String> details(Change change) {
     List<String> details = new ArrayList<>();
     if (change.createdAgain()) {
       details.add("created again");
@@ -299,7 +314,21 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
             hidden.isEmpty() ? "" : " Not shown: " + String.join("; ", hidden) + ".");
   }
 
-  private static JsonObject toJson(Interval interval) {
+  private JsonObject toJson(ChangedItem item) {
+    JsonObject change = RecordJson.tree(item.change());
+    change
+        .asMap()
+        .putAll(
+            Json.of(
+                    "diff",
+                    item.policy()
+                        .filter(_ -> patch)
+                        .map(policy -> PolicyDiff.lines(policy.before(), policy.after())))
+                .asMap());
+    return change;
+  }
+
+  private JsonObject toJson(Interval interval) {
     SnapshotDiff diff = interval.diff();
     return Json.of(
         "from", Json.of("location", interval.from(), "takenAt", diff.from().toString()),
@@ -308,7 +337,7 @@ public record DiffTexts(CommandContext context, Scope scope, boolean json) {
         "added", diff.count(Kind.ADDED),
         "changed", diff.count(Kind.CHANGED),
         "deleted", diff.count(Kind.DELETED),
-        "changes", diff.changes().stream().map(RecordJson::tree).toList(),
+        "changes", diff.items().stream().map(this::toJson).toList(),
         "changesAtOtherPaths", diff.outside(),
         "noise", RecordJson.tree(diff.noise()),
         "notes", notes(diff));

@@ -3,7 +3,11 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.Suggestions;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Deadlines;
@@ -13,8 +17,8 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.core.vault.http.RateLimitWait;
-import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
@@ -40,13 +44,27 @@ record ClusterAccess(
     return vault.data(ClusterLogin.token(context), context.namespace());
   }
 
-  /** Returns a typed path with the namespace of {@code VAULT_NAMESPACE} in front. */
-  WantedPath complete(WantedPath typed) {
-    return typed.withPrefix(FullPath.prefixOf(context.namespace()));
-  }
-
   URI address() {
     return vault.addresses().getFirst();
+  }
+
+  PlanReport.Cluster describe() throws IOException, InterruptedException {
+    SealStatus status = vault.system().sealStatus(address());
+    return new PlanReport.Cluster(
+        address().toString(),
+        status.clusterId().orElse(""),
+        status.clusterName(),
+        context.namespace());
+  }
+
+  Suggestions suggestions(String from, Optional<String> to, List<FullPath> differing) {
+    return new Suggestions(
+        CommandContext.program(),
+        context.namespace(),
+        from,
+        to,
+        context.sharedOptions(),
+        differing);
   }
 
   VaultSession logIn() throws IOException, InterruptedException {

@@ -14,18 +14,40 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.undo.LostOriginal;
 
 /**
- * Searches the snapshots in the bucket between the two of an undo.
- *
- * @param keys a fresh snapshot of the cluster, whose keys open them
+ * Searches the snapshots in the bucket between the two of an undo. After a file, nothing is
+ * searched.
  */
-record LaterSnapshots(ClusterAccess access, OpenSnapshot keys) {
+final class LaterSnapshots {
+  private final ClusterAccess access;
+  private final OpenSnapshot keys;
+  private final SelectedSnapshot first;
+  private final Optional<String> to;
+  private Optional<Map<String, String>> found = Optional.empty();
+
   /**
-   * Returns the last snapshot that still has each original, by its path.
-   *
-   * @param first after a file, nothing is searched
+   * @param keys a fresh snapshot of the cluster, whose keys open them
    */
-  Map<String, String> findLast(
-      List<LostOriginal> originals, SelectedSnapshot first, Optional<String> to)
+  LaterSnapshots(
+      ClusterAccess access, OpenSnapshot keys, SelectedSnapshot first, Optional<String> to) {
+    this.access = access;
+    this.keys = keys;
+    this.first = first;
+    this.to = to;
+  }
+
+  /**
+   * Returns the last snapshot that still has each original, by its path. A narrowed plan reuses the
+   * first search.
+   */
+  Map<String, String> findLast(List<LostOriginal> originals)
+      throws IOException, InterruptedException {
+    if (found.isEmpty()) {
+      found = Optional.of(search(originals));
+    }
+    return found.get();
+  }
+
+  private Map<String, String> search(List<LostOriginal> originals)
       throws IOException, InterruptedException {
     String from = first.location();
     if (originals.isEmpty()

@@ -89,14 +89,7 @@ final class PathList {
             i,
             "is neither a line of 'diff' nor a path. Put a path with blanks into straight quotes, as in 'secret/my app'");
       }
-      String name =
-          path.group("escaped") != null
-              ? unescape(path.group("escaped"))
-              : Stream.of("single", "double", "plain")
-                  .map(path::group)
-                  .filter(Objects::nonNull)
-                  .findFirst()
-                  .orElseThrow();
+      String name = nameIn(path);
       // Such a line says that an engine was moved, and nothing about its items.
       boolean isMove = hasSign && sign.group(1).equals("~") && name.endsWith("/");
       paths.add(new WantedPath(name, name, isMove));
@@ -107,6 +100,32 @@ final class PathList {
           "the file has no path. Lines with + don't count, because added items are never deleted");
     }
     return List.copyOf(paths);
+  }
+
+  /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */
+  static List<String> words(String answer) {
+    List<String> words = new ArrayList<>();
+    String rest = answer.strip();
+    while (!rest.isEmpty()) {
+      Matcher path = PATH.matcher(rest);
+      boolean matches = path.matches();
+      words.add(matches ? nameIn(path) : rest);
+      rest =
+          matches
+              ? Objects.requireNonNullElse(path.group("rest"), "").replaceFirst("^\\h+", "")
+              : "";
+    }
+    return words;
+  }
+
+  private static String nameIn(Matcher path) {
+    return path.group("escaped") != null
+        ? unescape(path.group("escaped"))
+        : Stream.of("single", "double", "plain")
+            .map(path::group)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElseThrow();
   }
 
   /** The line can contain a secret, so the message doesn't repeat it. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.Failures;
@@ -49,7 +50,7 @@ public final class PauseProgress implements PauseListener {
   public void postponed(Duration time) {
     context.print(
         "Waiting %s for a time without rotations and expiries. The clients aren't paused yet."
-            .formatted(PauseTexts.time(time)));
+            .formatted(PlanRenderer.duration(time)));
   }
 
   @Override

@@ -6,106 +6,44 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import picocli.CommandLine.Option;
-import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.restore.PresentData;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.Effect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.pause.ItemReadBack;
 import vaultsnapshot.recovery.write.pause.PauseCheck;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 import vaultsnapshot.recovery.write.pause.PauseResult;
 import vaultsnapshot.recovery.write.pause.PausedRestore;
 
-/**
- * The part of {@code recover} and {@code undo} that pauses the clients: its options, its question
- * and its last lines.
- */
-final class PauseStep {
-  private static final int MAX_NAMED = 3;
+/** Pauses the clients, writes a plan's records, and checks that they work. */
+record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord) {
 
-  private final CommandContext context;
-
-  @Option(
-      names = "--confirm",
-      paramLabel = "HOST",
-      description = "Answer the question for the cluster's host name.")
-  private Optional<String> confirmed = Optional.empty();
-
-  @Option(
-      names = "--allow-lost-writes",
-      description = "Go on although writes during the pause are lost.")
-  private boolean mayLoseWrites;
-
-  PauseStep(CommandContext context) {
-    this.context = context;
+  RunResult run(Optional<PausePlan> plan) throws IOException, InterruptedException {
+    return plan.isPresent()
+        ? run(access.logIn(), plan.get())
+        : RunResult.of(RunResult.Status.COMPLETE);
   }
 
-  /** Applies {@code --allow-lost-writes} to a plan, and refuses one that can't succeed without. */
-  PausePlan review(PausePlan plan) throws ExplainedException {
-    if (mayLoseWrites) {
-      return plan.allowingLostWrites();
-    }
-    if (plan.schedule().isHopeless()) {
-      throw new ExplainedException(ScheduleTexts.refusal(plan.schedule()));
-    }
-    return plan;
-  }
-
-  /**
-   * Returns only if the user has named the cluster.
-   *
-   * @param purpose completes "To ..., type its host name"
-   */
-  void confirm(TargetCluster target, String purpose) throws IOException, InterruptedException {
-    HostConfirmation.require(context, target, confirmed, purpose, Optional.empty());
-  }
-
-  /** Returns whether {@code --confirm} was given, and fails if it names another cluster. */
-  boolean isConfirmedByOption(ClusterAccess access) throws IOException, InterruptedException {
-    if (confirmed.isPresent()) {
-      confirm(TargetCluster.read(access.logIn()), "");
-    }
-    return confirmed.isPresent();
-  }
-
-  /** On a terminal, a wrong {@code --confirm} must show before the key holders are called. */
-  void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
-    if (confirmed.isPresent() && context.terminal()) {
-      Optional<TargetCluster> target = Task.unlessRefused(() -> TargetCluster.read(access.logIn()));
-      if (target.isPresent()) {
-        confirm(target.get(), "");
-      }
-    }
-  }
-
-  /**
-   * Pauses the clients, and writes the plan's records. Returns whether everything works afterwards.
-   *
-   * @param show returns a complete path as the user types it
-   * @param broken the paths of which the plan already knows that they won't work
-   * @param namesOnlyProblems whether to leave out the line for each path that works
-   */
-  boolean run(
-      VaultSession cluster,
-      PausePlan plan,
-      UnaryOperator<String> show,
-      Set<String> broken,
-      boolean namesOnlyProblems)
+  private RunResult run(VaultSession cluster, PausePlan plan)
       throws IOException, InterruptedException {
+    CommandContext context = access.context();
     PausedRestore restore =
-        new PausedRestore(cluster, review(plan), new PauseProgress(context), Polling.REAL_TIME);
+        new PausedRestore(
+            cluster, options.applyTo(plan), new PauseProgress(context), Polling.REAL_TIME);
     ItemReadBack readBack = ItemReadBack.begin(cluster, plan.expected());
     Path backup = PresentData.createFile(context);
+    runRecord.keepBeside(backup);
     PauseResult result =
         restore.run(
             new PausedRestore.Options(
@@ -118,11 +56,13 @@ final class PauseStep {
     }
     if (result.effect() == Effect.UNCHANGED) {
       Files.delete(backup);
+      runRecord.deleteFile();
     } else {
       context.print(
-          "If this was a mistake, you can return to the start of the pause. To do so, and lose all later writes, run: VAULT_ADDR=%s vault-snapshot restore %s"
+          "To roll the whole cluster back to the start of the pause, losing all later writes, run: VAULT_ADDR=%s %s restore %s"
               .formatted(
                   Printable.shellWord(plan.target().addressForCommands().toString()),
+                  CommandContext.program(),
                   Printable.shellWord(backup.toString())));
     }
     if (result.failure().isPresent()) {
@@ -131,50 +71,47 @@ final class PauseStep {
     try {
       result.requireSuccess();
       context.print("The data is back. Checking that it works.");
-      PauseCheck check = PauseCheck.after(cluster, plan, readBack, show);
-      namePaths(check, result, broken, namesOnlyProblems);
-      nameProblems(check, plan, result);
-      return check.isGood() && !result.pause().mayBePaused();
+      PauseCheck check = PauseCheck.after(cluster, plan, readBack);
+      reportCluster(check, plan, result);
+      return resultOf(check, result);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       if (result.effect() != Effect.UNCHANGED) {
         PauseTexts.unfinished(plan).forEach(context::note);
         context.note(
-            "The command hasn't finished. When the cluster answers, run it again: it does only what is still left.");
+            "The command hasn't finished. Once the cluster responds, run it again to complete the remaining steps.");
       }
       throw failure;
     }
   }
 
-  private void namePaths(
-      PauseCheck check, PauseResult result, Set<String> broken, boolean namesOnlyProblems) {
-    String lost = result.hasLostWrites() ? ", but other writes may be lost" : "";
-    List<String> lines = new ArrayList<>();
-    check
-        .problems()
-        .forEach((path, problems) -> {
-          if (!problems.isEmpty() || broken.contains(path)) {
-            lines.add("%s is back, but doesn't work yet.".formatted(Printable.line(path)));
-          } else if (!namesOnlyProblems) {
-            lines.add("Recovered %s%s.".formatted(Printable.line(path), lost));
-          }
-        });
-    // The problems follow, and each names its path.
-    if (!namesOnlyProblems || lines.size() <= MAX_NAMED) {
-      lines.forEach(context::print);
-    } else {
-      context.print("%d items are back, but don't work yet.".formatted(lines.size()));
-    }
-  }
-
-  private void nameProblems(PauseCheck check, PausePlan plan, PauseResult result) {
-    check.problems().values().stream()
-        .flatMap(List::stream)
-        .map(Printable::line)
-        .forEach(context::note);
+  private void reportCluster(PauseCheck check, PausePlan plan, PauseResult result) {
+    CommandContext context = access.context();
     PauseTexts.unread(check.unread()).ifPresent(context::note);
     check.standbys().forEach(node -> context.note(PauseTexts.standby(plan.target(), node)));
     PauseTexts.restarts(plan).ifPresent(context::note);
     plan.sealable().forEach(namespace -> context.note(StageTexts.sealable(namespace)));
     ActivityTexts.takenBack(result.activity()).forEach(context::print);
+  }
+
+  private static RunResult resultOf(PauseCheck check, PauseResult result) {
+    List<Skip> broken = new ArrayList<>();
+    check
+        .problems()
+        .forEach((path, errors) ->
+            errors.forEach(error ->
+                broken.add(
+                    new Skip(
+                        new FullPath(path),
+                        Skip.Category.NEEDS_REPAIR,
+                        Problem.ERROR.note(Printable.line(error))))));
+    List<Note> notices = new ArrayList<>();
+    if (result.hasLostWrites()) {
+      notices.add(Notice.LOST_WRITES.note());
+    }
+    if (result.pause().mayBePaused()
+        || check.standbys().stream().anyMatch(Standbys.Problem::answers)) {
+      notices.add(Notice.CLUSTER_NEEDS_ATTENTION.note());
+    }
+    return RunResult.of(List.of(), broken, notices);
   }
 }

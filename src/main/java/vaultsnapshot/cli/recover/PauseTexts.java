@@ -1,9 +1,10 @@
 package vaultsnapshot.cli.recover;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.restore.WarningTexts;
 import vaultsnapshot.core.errors.Problems;
@@ -24,14 +25,14 @@ final class PauseTexts {
   /**
    * @param isAuthentic whether the snapshot's sealed checksums were checked
    */
-  static String plan(PausePlan plan, boolean isAuthentic) {
+  static PlanReport.Downtime downtime(PausePlan plan, boolean isAuthentic) {
     List<String> lines = new ArrayList<>(ScheduleTexts.plan(plan.schedule()));
-    lines.add(
-        "The active node loads everything again, as in a restart."
-            + (plan.auditDevices().isEmpty()
-                ? ""
-                : " It seals itself if it can't open its audit devices: "
-                    + String.join(", ", plan.auditDevices())));
+    if (!plan.auditDevices().isEmpty()) {
+      lines.add(
+          Printable.line(
+              "The active node will reload, and seals itself if it can't reopen its audit devices: "
+                  + String.join(", ", plan.auditDevices())));
+    }
     if (!plan.seesRequests()) {
       lines.add(
           "Warning: A slow request can be confirmed and then erased unnoticed, because the command can't read sys/in-flight-req. That needs Vault 1.10 or later, and the capability 'read'.");
@@ -44,7 +45,8 @@ final class PauseTexts {
     plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
     restarts(plan).ifPresent(lines::add);
     plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
-    return String.join("\n", lines);
+    return new PlanReport.Downtime(
+        plan.schedule().expectedLength().plusMillis(500).toSeconds(), lines);
   }
 
   /** Says whether the clients are still paused, or else for how long they were. */
@@ -54,12 +56,7 @@ final class PauseTexts {
         || result.pause().mayBePaused()) {
       return state;
     }
-    return "%s It lasted %s.".formatted(state, time(result.length()));
-  }
-
-  static String time(Duration time) {
-    long seconds = Math.max(1, time.plusMillis(500).toSeconds());
-    return seconds < 120 ? seconds + " s" : (seconds + 30) / 60 + " min";
+    return "%s It lasted %s.".formatted(state, PlanRenderer.duration(result.length()));
   }
 
   /** Names the nodes that go on using the settings from before the restore. */

@@ -1,33 +1,87 @@
 package vaultsnapshot.cli.recover;
 
-import java.util.function.Function;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.SavedPlan;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.errors.InvalidInputException;
 
 /** The options for the plan of {@code recover} and {@code undo}. */
 final class PlanOptions {
   @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
   private boolean dryRun;
 
-  @Option(names = "--all", description = "List each item of a long plan, not only its folder.")
+  @Option(names = "--all", description = "Show a long plan in full instead of shortening it.")
   private boolean all;
 
+  @Option(names = "--json", description = "Print the plan and the result as JSON.")
+  private boolean json;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "Save the plan to FILE, and change nothing.")
+  private Optional<Path> out = Optional.empty();
+
+  @Option(
+      names = "--plan",
+      paramLabel = "FILE",
+      description = "Apply a saved plan: only its changes, or none if one is out of date.")
+  private Optional<Path> plan = Optional.empty();
+
   boolean dryRun() {
-    return dryRun;
+    return dryRun || out.isPresent();
   }
 
-  /** Returns whether the output is for a script, or the user has asked for each item. */
+  boolean json() {
+    return json;
+  }
+
+  Optional<Path> out() {
+    return out;
+  }
+
+  /** Returns whether the run must consist of one plan, so that one document describes it. */
+  boolean needsSinglePlan() {
+    return json || out.isPresent() || plan.isPresent();
+  }
+
+  /** Returns whether the output is for a script, or the user has asked for every item. */
   boolean listsAll(CommandContext context) {
     return all || context.layouts().out().isPlain();
   }
 
-  /** Returns the folding with which a text takes at most so many lines of a terminal. */
-  Folding folding(CommandContext context, int lines, Function<Folding, String> text) {
-    return all ? Folding.NONE : Folding.toFit(context.layouts().out(), lines, text);
-  }
-
-  String fit(CommandContext context, int lines, Function<Folding, String> text) {
-    return text.apply(folding(context, lines, text));
+  /**
+   * Checks the files before the user enters any key, and returns the plan to apply.
+   *
+   * @param selecting the command's options that a saved plan replaces
+   */
+  Optional<SavedPlan> readSavedPlan(
+      Operation operation, ParseResult arguments, List<String> selecting)
+      throws InvalidInputException {
+    if (out.isPresent()) {
+      SavedPlan.requireWritable(out.get());
+    }
+    if (plan.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> extra =
+        Stream.concat(Stream.of("--out"), selecting.stream())
+            .filter(arguments::hasMatchedOption)
+            .findFirst()
+            .or(() -> arguments.matchedPositionals().stream().map(ArgSpec::paramLabel).findFirst());
+    if (extra.isPresent()) {
+      throw new InvalidInputException(
+          "--plan",
+          "can't be combined with %s, because the saved plan already defines what to write"
+              .formatted(extra.get()));
+    }
+    return Optional.of(SavedPlan.read(plan.get(), operation));
   }
 }

@@ -5,29 +5,35 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SnapshotOption;
 import vaultsnapshot.cli.options.YesOption;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.SavedPlan;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
-import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 
@@ -44,6 +50,18 @@ import vaultsnapshot.recovery.write.api.LiveEngine;
     description =
         "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys.  See docs/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
+  private static final List<String> SELECTING =
+      List.of(
+          "--snapshot",
+          "--paths",
+          "--old-credentials",
+          "--exclude",
+          "--to",
+          "--secret-version",
+          "--overwrite",
+          "--whole",
+          "--exact");
+
   private final CommandContext context;
 
   @Mixin private final SnapshotOption snapshot = new SnapshotOption();
@@ -106,18 +124,63 @@ public final class RecoverCommand implements Callable<Integer> {
   @Mixin private final PlanOptions planOptions = new PlanOptions();
   @Mixin private final YesOption yes = new YesOption();
 
-  @Mixin private final PauseStep pause;
+  @Mixin private final PauseOptions pause = new PauseOptions();
+  @Spec private @Nullable CommandSpec spec;
 
   private final ScriptInput input;
 
   public RecoverCommand(CommandContext context) {
     this.input = new ScriptInput(context.in());
     this.context = context.with(input);
-    this.pause = new PauseStep(this.context);
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    try (RunRecord runRecord = new RunRecord(context, Operation.RECOVER, planOptions.json())) {
+      Optional<SavedPlan> saved =
+          planOptions.readSavedPlan(
+              Operation.RECOVER,
+              Objects.requireNonNull(spec).commandLine().getParseResult(),
+              SELECTING);
+      RecoverArguments arguments =
+          saved.isPresent() ? saved.get().request(RecoverArguments.class) : readArguments();
+      CommandContext text = runRecord.textContext();
+      try (VaultClient vault = ClusterAccess.connect(text);
+          SnapshotUnsealer unsealer = snapshot.unsealer(text)) {
+        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer);
+        return recover(
+                arguments,
+                new PlanDialog(access, planOptions, pause, yes.isGiven(), saved, runRecord))
+            ? ExitCode.SUCCESS
+            : ExitCode.FAILED;
+      }
+    }
+  }
+
+  private boolean recover(RecoverArguments arguments, PlanDialog dialog)
+      throws IOException, InterruptedException {
+    ClusterAccess access = dialog.access();
+    PlanReport.Cluster cluster = dialog.checkCluster();
+    RecoveryRequest request = arguments.toRequest(access.api());
+    // An expired token must show before the user enters unseal keys.
+    LiveEngine.find(access.api(), request.show(arguments.paths().getFirst().target()));
+    if (request.may(Permission.WHOLE) && context.terminal()) {
+      VaultSession session = access.logIn();
+      ClientPause.checkToken(session, RateLimits.read(session.data("")));
+    }
+    String source =
+        dialog
+            .saved()
+            .map(plan -> plan.snapshots().getFirst().location())
+            .orElse(snapshot.argument());
+    try (SnapshotSearch search =
+        new SnapshotSearch(
+            new RecoverDialog(dialog, cluster), source, request.may(Permission.WHOLE))) {
+      return search.recover(request);
+    }
+  }
+
+  private RecoverArguments readArguments() throws InvalidInputException {
     List<WantedPath> typed =
         SecretPath.readAll(paths).stream().map(path -> WantedPath.of(path, target)).toList();
     List<WantedPath> all = new ArrayList<>(typed);
@@ -128,44 +191,19 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     List<WantedPath> exclusions = excluded.stream().map(WantedPath::of).toList();
     requireFittingOptions(all, exclusions);
-    try (VaultClient vault = ClusterAccess.connect(context);
-        SnapshotUnsealer unsealer = snapshot.unsealer(context)) {
-      ClusterAccess access = new ClusterAccess(context, input, vault, unsealer);
-      SealStatus cluster = vault.system().sealStatus(access.address());
-      ClientPause.requireNone(access.api().in(""));
-      // An expired token must show before the user enters unseal keys.
-      LiveEngine.find(access.api(), all.getFirst().target());
-      if (whole && context.terminal()) {
-        VaultSession session = access.logIn();
-        ClientPause.checkToken(session, RateLimits.read(session.data("")));
-      }
-      pause.checkConfirmation(access);
-      RecoveryRequest request =
-          new RecoveryRequest(
-              access.api(),
-              new Selection(
-                  all.stream().map(access::complete).toList(),
-                  exclusions.stream().map(access::complete).map(WantedPath::path).toList()),
-              Selection.of(typed.stream().map(access::complete).toList()),
-              Selection.of(
-                  oldCredentials ? typed.stream().map(access::complete).toList() : List.of()),
-              version,
-              permissions());
-      // A script has its keys at hand, and gets this refusal with the exit code 3.
-      if (context.terminal()
-          && target.isPresent()
-          && all.getFirst().isCopy()
-          && all.getFirst().path().startsWith("auth/")) {
-        throw new InvalidInputException(
-            "--to",
-            "doesn't work for login methods, whose items come back only at their old paths");
-      }
-      RecoverDialog dialog = new RecoverDialog(access, pause, planOptions, yes);
-      try (SnapshotSearch search =
-          new SnapshotSearch(dialog, snapshot.argument(), cluster, whole)) {
-        return search.recover(request) ? ExitCode.SUCCESS : ExitCode.FAILED;
-      }
-    }
+    return new RecoverArguments(
+        complete(all),
+        complete(exclusions).stream().map(WantedPath::path).toList(),
+        complete(typed),
+        oldCredentials ? complete(typed) : List.of(),
+        version,
+        List.copyOf(permissions()));
+  }
+
+  /** Puts the namespace of {@code VAULT_NAMESPACE} in front. */
+  private List<WantedPath> complete(List<WantedPath> typed) {
+    String prefix = FullPath.prefixOf(context.namespace());
+    return typed.stream().map(path -> path.withPrefix(prefix)).toList();
   }
 
   private void requireFittingOptions(List<WantedPath> all, List<WantedPath> exclusions)
@@ -195,9 +233,22 @@ public final class RecoverCommand implements Callable<Integer> {
           "--old-credentials",
           "needs --overwrite and a typed PATH. It doesn't apply to the file of --paths");
     }
-    if (!exclusions.stream()
-        .allMatch(
-            part -> all.stream().anyMatch(path -> path.contains(part) || path.mayLinkTo(part)))) {
+    // A script has its keys at hand, and gets this refusal with the exit code 3.
+    if (context.terminal()
+        && all.getFirst().isCopy()
+        && all.getFirst().path().startsWith("auth/")) {
+      throw new InvalidInputException(
+          "--to",
+          "can't be used for auth methods, whose items can only be recovered at their original paths");
+    }
+    for (WantedPath exclusion : exclusions) {
+      requireWithin(all, exclusion);
+    }
+  }
+
+  static void requireWithin(List<WantedPath> paths, WantedPath exclusion)
+      throws InvalidInputException {
+    if (paths.stream().noneMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion))) {
       throw new InvalidInputException(
           "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
     }

@@ -1,164 +1,163 @@
 package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
-import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.options.YesOption;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.NoteText;
+import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
-import vaultsnapshot.cli.terminal.Folding;
-import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
-/** Recovers from one snapshot: shows the whole plan, asks all questions, and only then writes. */
-record RecoverDialog(
-    ClusterAccess access, PauseStep pauseStep, PlanOptions options, YesOption yes) {
-  /**
-   * @param absent the paths that the snapshot doesn't have, with explanations
-   * @param complete whether all others came back, or would
-   * @param stopsSearch whether no older snapshot may be tried, because the user has answered no or
-   *     an obstacle stops the run
-   * @param isSame whether Vault has all that the snapshot has at these paths
-   */
-  record Outcome(
-      Map<WantedPath, String> absent, boolean complete, boolean stopsSearch, boolean isSame) {}
+/**
+ * Recovers from one snapshot. On a terminal, it first settles the options that the user has left
+ * out.
+ */
+record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
 
-  /** Returns whether somebody can agree to another plan, and so save entering the keys again. */
-  boolean canOffer() {
-    return context().terminal() && !dryRun() && !yes.isGiven();
+  /** Why a snapshot is read. */
+  enum Purpose {
+    /** The user has chosen it. */
+    REQUESTED,
+    /** A newer snapshot lacks some of the paths. */
+    FIND_ABSENT,
+    /** A newer snapshot matches the cluster, so only a plan that differs is of interest. */
+    FIND_DIFFERENT
   }
 
-  boolean dryRun() {
-    return options.dryRun();
+  /** What became of the paths that the snapshot has. */
+  enum End {
+    /** The cluster already matches the snapshot. */
+    SAME,
+    COMPLETE,
+    INCOMPLETE,
+    /** The user has declined, or the plan is blocked. No older snapshot is tried. */
+    STOPPED
+  }
+
+  /**
+   * @param absent the paths that the snapshot doesn't have, with {@code explanations}
+   */
+  record Outcome(End end, List<WantedPath> absent, List<String> explanations) {
+    boolean complete() {
+      return end == End.SAME || end == End.COMPLETE;
+    }
+  }
+
+  ClusterAccess access() {
+    return review.access();
   }
 
   CommandContext context() {
-    return access.context();
+    return review.context();
+  }
+
+  Outcome recover(
+      RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, Purpose purpose)
+      throws IOException, InterruptedException {
+    try (PresentClusterReader cluster = new PresentClusterReader(access())) {
+      RecoverRun run =
+          new RecoverRun(
+              new RecoverRun.Inputs(
+                  access(),
+                  target,
+                  file,
+                  file.takenAt(opened),
+                  opened,
+                  cluster,
+                  purpose == Purpose.REQUESTED),
+              request,
+              Set.of(),
+              otherCluster(opened));
+      if (purpose == Purpose.FIND_DIFFERENT && run.details().isSame()) {
+        return new Outcome(End.SAME, run.details().absent(), List.of());
+      }
+      if (review.isInteractive() && run.details().needsOverwrite()) {
+        run = run.allowing(Permission.OVERWRITE, Notice.OVERWRITE_ASSUMED.note());
+      }
+      if (run.couldKeepIds()
+          && context().terminal()
+          && !review.options().dryRun()
+          && review.saved().isEmpty()
+          && wantsOldIds(run)) {
+        run = run.allowing(Permission.EXACT);
+      }
+      return outcomeOf(run, review.run(run));
+    }
   }
 
   /**
-   * @param isOwnCluster whether the snapshot comes from this cluster, so that a pause is possible
+   * That is expected after a rebuild, but a mistake if the variables of two clusters are mixed up.
    */
-  Outcome recover(
-      RecoveryRequest request, TemporarySnapshot file, OpenSnapshot opened, boolean isOwnCluster)
-      throws IOException, InterruptedException {
-    try (PresentClusterReader cluster = new PresentClusterReader(access)) {
-      PreparedRun run = PreparedRun.of(access, options, request, file, opened, cluster);
-      if (request.may(Permission.SEARCHES_DIFFERENCE) && run.plan().isSame()) {
-        return new Outcome(run.plan().absent(), true, false, true);
-      }
-      if (canOffer()
-          && !run.plan().needingOverwrite().isEmpty()
-          && context().confirms(RecoverTexts.offerOfOverwriting(run.plan()))) {
-        run =
-            PreparedRun.of(
-                access, options, request.with(Permission.OVERWRITE), file, opened, cluster);
-      }
-      boolean couldKeepIds =
-          isOwnCluster
-              && !run.plan().withNewIds().isEmpty()
-              && !run.plan().needsPause()
-              && !request.may(Permission.EXACT)
-              && request.selection().paths().stream().noneMatch(WantedPath::isCopy);
-      if (couldKeepIds && context().terminal() && !dryRun()) {
-        if (context().confirms(RecoverTexts.offerOfPause(run.plan()))) {
-          run =
-              PreparedRun.of(
-                  access,
-                  options,
-                  run.plan().request().with(Permission.EXACT),
-                  file,
-                  opened,
-                  cluster);
-        }
-        couldKeepIds = false;
-      }
-      cluster.deleteData();
-      show(run, opened, couldKeepIds);
-      return askAndWrite(run);
-    }
+  private List<Note> otherCluster(OpenSnapshot snapshot) throws IOException {
+    return snapshot.cluster().stream()
+        .filter(cluster ->
+            !target.id().isEmpty() && !Json.text(cluster, "id").equals(Optional.of(target.id())))
+        .map(cluster ->
+            Notice.OTHER_CLUSTER.note(
+                Json.text(cluster, "id").orElse(""), Json.text(cluster, "name").orElse("")))
+        .toList();
   }
 
-  private void show(PreparedRun run, OpenSnapshot opened, boolean couldKeepIds)
-      throws IOException, InterruptedException {
-    RecoveryPlan plan = run.plan();
-    Instant takenAt = run.file().takenAt(opened);
-    String cost = run.pause().map(pause -> PauseTexts.plan(pause, opened.isAuthentic())).orElse("");
-    Folding folding =
-        options.folding(
-            context(),
-            Folding.PLAN_LINES,
-            each ->
-                String.join(
-                        "\n",
-                        changes(plan, takenAt, couldKeepIds, each),
-                        failures(plan, each),
-                        RecoverTexts.pause(plan, takenAt, each) + cost)
-                    .strip());
-    Optional.of(changes(plan, takenAt, couldKeepIds, folding))
-        .filter(text -> !text.isEmpty())
-        .ifPresent(context()::print);
-    if (plan.writesAnything() && plan.obstacles().isEmpty() && !dryRun()) {
-      Optional.of(failures(plan, folding))
-          .filter(text -> !text.isEmpty())
-          .ifPresent(context()::printFailure);
-    }
-    if (run.pause().isPresent()) {
-      context()
-          .print(
-              RecoverTexts.pause(plan, takenAt, folding)
-                  + PauseTexts.plan(pauseStep.review(run.pause().get()), opened.isAuthentic()));
-    }
+  private boolean wantsOldIds(RecoverRun run) throws IOException, InterruptedException {
+    List<String> paths =
+        run.details().withNewIds().stream()
+            .map(path -> Printable.shellWord(path.typedIn(context().namespace())))
+            .toList();
+    return context()
+        .confirms(
+            "Vault's API would give these items new IDs, which breaks references to them: %s\nA pause keeps the IDs, but causes brief downtime and needs an administrator's token. Plan with a pause?"
+                .formatted(Problems.firstOf(paths, ", ")));
   }
 
-  private static String changes(
-      RecoveryPlan plan, Instant takenAt, boolean couldKeepIds, Folding folding) {
-    String items =
-        RecoverTexts.access(plan, folding)
-            + (RecoverTexts.hasItems(plan) ? RecoverTexts.plan(plan, folding) : "");
-    String text =
-        items.isEmpty()
-            ? ""
-            : "Compared with the snapshot of %s:\n%s".formatted(takenAt, items.strip());
-    return (text + "\n" + (couldKeepIds ? RecoverTexts.EXACT_KEEPS_IDS : "")).strip();
+  private static Outcome outcomeOf(RecoverRun run, RunResult result) {
+    PlanReport report = run.report(Optional.empty());
+    List<Skip> absent =
+        run.plan().skipped().stream()
+            .filter(skip -> skip.category() == Skip.Category.ABSENT)
+            .toList();
+    // The user can have excluded some at the prompt.
+    Set<FullPath> stillWanted =
+        result.remaining().stream().map(Skip::path).collect(Collectors.toSet());
+    return new Outcome(
+        endOf(run, result),
+        run.details().absent().stream()
+            .filter(path -> stillWanted.contains(new FullPath(path.path())))
+            .toList(),
+        absent.stream()
+            .map(skip ->
+                skip.reasons().stream()
+                    .map(note -> new NoteText(report, skip.path(), note).text())
+                    .collect(Collectors.joining("\n")))
+            .toList());
   }
 
-  private static String failures(RecoveryPlan plan, Folding folding) {
-    return ((plan.refusals().isEmpty() ? "" : RecoverTexts.failures(plan.refusals(), folding))
-            + "\n"
-            + (plan.problems().isEmpty() ? "" : RecoverTexts.problems(plan, folding)))
-        .strip();
-  }
-
-  private Outcome askAndWrite(PreparedRun run) throws IOException, InterruptedException {
-    RecoveryPlan plan = run.plan();
-    if (dryRun() || !plan.obstacles().isEmpty()) {
-      boolean complete = run.reportFailures();
-      if (dryRun()) {
-        context().print(CommandContext.DRY_RUN);
-      }
-
-      return new Outcome(plan.absent(), complete, !plan.obstacles().isEmpty(), plan.isSame());
+  private static End endOf(RecoverRun run, RunResult result) {
+    if (result.status() == Status.CANCELLED
+        || result.remaining().stream().anyMatch(skip -> skip.category() == Skip.Category.BLOCKER)) {
+      return End.STOPPED;
     }
-    // An item needs the same answer whether or not it has moved into the pause.
-    boolean needsYes = !plan.writes().isEmpty() || plan.pauseReplacesApi();
-    // A script that repeats an interrupted pause has only --confirm.
-    if (!needsYes && !plan.repairs().isEmpty() && run.pause().isEmpty()) {
-      needsYes = !pauseStep.isConfirmedByOption(access);
+    List<Skip> present =
+        result.remaining().stream()
+            .filter(skip -> skip.category() != Skip.Category.ABSENT)
+            .toList();
+    if (RunResult.of(List.of(), present, result.notices()).status() != Status.COMPLETE) {
+      return End.INCOMPLETE;
     }
-    if (needsYes
-        && !yes.confirms(
-            context(), "Write %s to %s?".formatted(RecoverTexts.subject(plan), access.address()))) {
-      context().print("Nothing was changed.");
-      return new Outcome(plan.absent(), false, true, false);
-    }
-    if (run.pause().isPresent()) {
-      pauseStep.confirm(run.pause().get().target(), "pause this cluster");
-    }
-    return new Outcome(plan.absent(), run.write(pauseStep), false, plan.isSame());
+    return run.details().isSame() ? End.SAME : End.COMPLETE;
   }
 }

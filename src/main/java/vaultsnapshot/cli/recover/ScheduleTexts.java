@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.PlanRenderer;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.write.pause.PauseSchedule;
 
-/** The lines of a plan that say how long the pause lasts, and what clients will feel. */
+/** The warnings about the timing of a pause. */
 final class ScheduleTexts {
   private static final int NAMED = 5;
 
@@ -15,17 +16,18 @@ final class ScheduleTexts {
 
   static List<String> plan(PauseSchedule schedule) {
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "All other data stays. The cluster pauses, and its clients get errors for about %s."
-            .formatted(PauseTexts.time(schedule.expectedLength())));
+
     if (schedule.mayLoseWrites()) {
       lines.add(
           schedule.attempts() == 1
               ? "The command makes one attempt, and loses what is written during it."
               : "If the cluster writes meanwhile, the command makes up to %d attempts, in about %s. The last one loses what is written during it."
-                  .formatted(schedule.attempts(), PauseTexts.time(schedule.longestLength())));
+                  .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
-    lines.add(renewals(schedule));
+    Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
+    if (!expiring.isEmpty()) {
+      lines.add(renewals(expiring));
+    }
     if (!schedule.expiries().isComplete()) {
       lines.add("Warning: The command can't read all leases, so more of them may run out.");
     }
@@ -48,12 +50,8 @@ final class ScheduleTexts {
         .formatted(why(schedule));
   }
 
-  private static String renewals(PauseSchedule schedule) {
-    Map<String, Long> byRole = schedule.expiries().renewableWithin(schedule.expectedLength());
-    if (byRole.isEmpty()) {
-      return "Renewals are refused too, but no renewable token or lease would run out in that time.";
-    }
-    return "Renewals are refused too. Renewable tokens and leases that would run out in that time: %d"
+  private static String renewals(Map<String, Long> byRole) {
+    return "Tokens and leases that may expire because they can't be renewed meanwhile: %d"
             .formatted(byRole.values().stream().mapToLong(Long::longValue).sum())
         + byRole.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())

@@ -4,20 +4,27 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.plan.NoteText;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.recover.RecoverDialog.End;
 import vaultsnapshot.cli.recover.RecoverDialog.Outcome;
+import vaultsnapshot.cli.recover.RecoverDialog.Purpose;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SealKeyChange;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 
@@ -33,7 +40,7 @@ final class SnapshotSearch implements AutoCloseable {
 
   private final RecoverDialog dialog;
   private final String argument;
-  private final SealStatus cluster;
+  private final PlanOptions options;
   private final boolean usesPresentKeys;
   private Optional<OpenSnapshot> presentKeys = Optional.empty();
 
@@ -41,11 +48,10 @@ final class SnapshotSearch implements AutoCloseable {
    * @param argument selects the first snapshot
    * @param usesPresentKeys whether today's keys open all snapshots, also those from before a rekey
    */
-  SnapshotSearch(
-      RecoverDialog dialog, String argument, SealStatus cluster, boolean usesPresentKeys) {
+  SnapshotSearch(RecoverDialog dialog, String argument, boolean usesPresentKeys) {
     this.dialog = dialog;
     this.argument = argument;
-    this.cluster = cluster;
+    this.options = dialog.review().options();
     this.usesPresentKeys = usesPresentKeys;
   }
 
@@ -54,26 +60,31 @@ final class SnapshotSearch implements AutoCloseable {
     CommandContext context = dialog.context();
     Outcome outcome;
     String location;
-    try (TemporarySnapshot file = TemporarySnapshot.fetch(context, argument)) {
+    try (TemporarySnapshot file = fetch(argument)) {
       location = file.location();
       SealedSnapshot sealed = file.read();
-      Optional<String> advice =
-          file.isFrom(cluster.clusterId())
+      Optional<Note> advice =
+          !options.needsSinglePlan() && file.isFrom(Optional.of(dialog.target().id()))
               ? KvAdvice.find(request, sealed.takenAt())
               : Optional.empty();
       if (advice.isPresent()) {
+        String path = request.selection().paths().getFirst().path();
         context.print(
-            request.show(request.selection().paths().getFirst().path()) + ": " + advice.get());
+            request.show(path)
+                + ": Nothing was changed. "
+                + new NoteText(
+                        PlanReport.Operation.RECOVER,
+                        dialog.access().suggestions(location, Optional.empty(), List.of()),
+                        new FullPath(path),
+                        advice.get())
+                    .text());
         context.print("Then run this command again, to compare the secret's settings too.");
         return false;
       }
       try (OpenSnapshot opened = unseal(file, sealed)) {
-        Optional<String> otherCluster =
-            RecoverTexts.otherCluster(opened, cluster, dialog.access().address());
-        otherCluster.ifPresent(context::print);
-        outcome = dialog.recover(request, file, opened, otherCluster.isEmpty());
-        List<String> reasons = List.copyOf(outcome.absent().values());
-        (dialog.options().listsAll(context) ? reasons : new Folding(MAX_ABSENT).first(reasons))
+        outcome = dialog.recover(request, file, opened, Purpose.REQUESTED);
+        List<String> reasons = outcome.explanations();
+        (options.listsAll(context) ? reasons : new Folding(MAX_ABSENT).first(reasons))
             .forEach(context::note);
         if (!outcome.absent().isEmpty()
             && context.namespace().isEmpty()
@@ -83,16 +94,21 @@ final class SnapshotSearch implements AutoCloseable {
         }
       }
     }
-    List<WantedPath> absent = List.copyOf(outcome.absent().keySet());
-    if (absent.isEmpty() && outcome.isSame() && dialog.canOffer()) {
-      return searchDifference(request, location) && outcome.complete();
+    List<WantedPath> absent = outcome.absent();
+    if (absent.isEmpty() && outcome.end() == End.SAME && dialog.review().isInteractive()) {
+      return searchDifference(request, location);
     }
-    return !outcome.stopsSearch()
+    return outcome.end() != End.STOPPED
         && (absent.isEmpty()
-            || searchOlder(
-                request.with(request.selection().with(absent)).with(Permission.ONLY_REST),
-                location))
+            || searchOlder(request.with(request.selection().with(absent)), location))
         && outcome.complete();
+  }
+
+  private TemporarySnapshot fetch(String snapshot) throws IOException, InterruptedException {
+    try (SelectedSnapshot selected = SnapshotSelector.select(dialog.context(), snapshot)) {
+      dialog.context().note("Reading " + selected.location());
+      return TemporarySnapshot.copyAndHash(dialog.context(), selected);
+    }
   }
 
   private OpenSnapshot unseal(TemporarySnapshot file, SealedSnapshot sealed)
@@ -105,7 +121,7 @@ final class SnapshotSearch implements AutoCloseable {
     }
     Optional<String> otherKey =
         SealKeyChange.describe(dialog.context(), file.location(), sealed.seal());
-    if (otherKey.isPresent() && dialog.dryRun()) {
+    if (otherKey.isPresent() && options.dryRun()) {
       dialog.context().print(otherKey.get());
     } else if (otherKey.isPresent()
         && !dialog.context().confirms(otherKey.get() + "\nUse this snapshot?")) {
@@ -116,7 +132,9 @@ final class SnapshotSearch implements AutoCloseable {
 
   /** A chosen file or snapshot has none. */
   private OlderSnapshots olderThan(String location) throws IOException, InterruptedException {
-    return SnapshotFile.find(argument).isPresent() || SnapshotSelector.until(argument).isEmpty()
+    return options.needsSinglePlan()
+            || SnapshotFile.find(argument).isPresent()
+            || SnapshotSelector.until(argument).isEmpty()
         ? new OlderSnapshots(dialog.context(), List.of())
         : OlderSnapshots.before(dialog.context(), location);
   }
@@ -132,15 +150,12 @@ final class SnapshotSearch implements AutoCloseable {
       return true;
     }
     // The user wants the present state replaced, and still gets the plan and its question.
-    RecoveryRequest replacing =
-        request
-            .with(Permission.OVERWRITE)
-            .with(Permission.ONLY_REST)
-            .with(Permission.SEARCHES_DIFFERENCE);
+    RecoveryRequest replacing = request.with(Permission.OVERWRITE);
+
     List<Outcome> different = new ArrayList<>();
     older.search(key -> {
-      recoverFromOlder(replacing, key)
-          .filter(outcome -> !outcome.isSame())
+      recoverFromOlder(replacing, key, Purpose.FIND_DIFFERENT)
+          .filter(outcome -> outcome.end() != End.SAME)
           .ifPresent(different::add);
       return !different.isEmpty();
     });
@@ -164,7 +179,7 @@ final class SnapshotSearch implements AutoCloseable {
     if (older.isEmpty()) {
       return false;
     }
-    if (dialog.dryRun()) {
+    if (options.dryRun()) {
       context.note(
           "Without --dry-run, the command offers to search %s.".formatted(older.describe()));
       return false;
@@ -176,10 +191,11 @@ final class SnapshotSearch implements AutoCloseable {
     List<Outcome> outcomes = new ArrayList<>();
     older.search(key -> {
       Optional<Outcome> outcome =
-          recoverFromOlder(request.with(request.selection().with(absent)), key);
+          recoverFromOlder(
+              request.with(request.selection().with(absent)), key, Purpose.FIND_ABSENT);
       outcome.ifPresent(outcomes::add);
-      outcome.ifPresent(read -> absent.retainAll(read.absent().keySet()));
-      return absent.isEmpty() || outcome.filter(Outcome::stopsSearch).isPresent();
+      outcome.ifPresent(read -> absent.retainAll(Set.copyOf(read.absent())));
+      return absent.isEmpty() || outcome.filter(read -> read.end() == End.STOPPED).isPresent();
     });
     for (WantedPath each : absent) {
       String path = request.show(each.path());
@@ -190,19 +206,14 @@ final class SnapshotSearch implements AutoCloseable {
   }
 
   /** Names the snapshot and returns nothing if it can't be read. */
-  private Optional<Outcome> recoverFromOlder(RecoveryRequest request, String key)
+  private Optional<Outcome> recoverFromOlder(RecoveryRequest request, String key, Purpose purpose)
       throws IOException, InterruptedException {
     boolean read = false;
-    try (TemporarySnapshot file = TemporarySnapshot.fetch(dialog.context(), key)) {
+    try (TemporarySnapshot file = fetch(key)) {
       SealedSnapshot sealed = file.read();
       try (OpenSnapshot opened = unseal(file, sealed)) {
         read = true;
-        return Optional.of(
-            dialog.recover(
-                request,
-                file,
-                opened,
-                RecoverTexts.otherCluster(opened, cluster, dialog.access().address()).isEmpty()));
+        return Optional.of(dialog.recover(request, file, opened, purpose));
       }
     } catch (ExplainedException failure) {
       if (read) {

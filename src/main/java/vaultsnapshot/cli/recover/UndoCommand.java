@@ -5,9 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,16 +17,20 @@ import picocli.CommandLine.Spec;
 import vaultsnapshot.cli.options.SecretPath;
 import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.options.YesOption;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.plan.SavedPlan;
 import vaultsnapshot.cli.selection.FutureTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
@@ -45,12 +47,16 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     description =
         "Takes back what 'diff FROM TO' shows, with the old IDs. Added items stay. Asks before it writes. You need VAULT_ADDR, an administrator's token, and today's unseal keys. See docs/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
+  private static final List<String> SELECTING =
+      List.of("--path", "--paths", "--exclude", "--old-credentials");
+
   private final CommandContext context;
   private final ScriptInput input;
 
   @Parameters(
       index = "0",
       paramLabel = "FROM",
+      arity = "0..1",
       description = "A UTC time just before the accident, or a snapshot's key or file.")
   private String from = "";
 
@@ -94,18 +100,67 @@ public final class UndoCommand implements Callable<Integer> {
   @SuppressWarnings("unused") // Only picocli reads it.
   private final YesOption.WithoutEffect yes = new YesOption.WithoutEffect();
 
-  @Mixin private final PauseStep pause;
+  @Mixin private final PauseOptions pause = new PauseOptions();
 
   @Spec private @Nullable CommandSpec spec;
 
   public UndoCommand(CommandContext context) {
     this.input = new ScriptInput(context.in());
     this.context = context.with(input);
-    this.pause = new PauseStep(this.context);
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    try (RunRecord runRecord = new RunRecord(context, Operation.UNDO, planOptions.json())) {
+      Optional<SavedPlan> saved =
+          planOptions.readSavedPlan(
+              Operation.UNDO,
+              Objects.requireNonNull(spec).commandLine().getParseResult(),
+              SELECTING);
+      UndoArguments arguments =
+          saved.isPresent() ? saved.get().request(UndoArguments.class) : readArguments();
+      if (saved.isPresent()) {
+        from = saved.get().snapshots().getFirst().location();
+        to =
+            saved.get().snapshots().stream().skip(1).map(PlanReport.Snapshot::location).findFirst();
+      }
+      CommandContext text = runRecord.textContext();
+      try (VaultClient vault = ClusterAccess.connect(text);
+          SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
+        ClusterAccess access = new ClusterAccess(text, input, vault, unsealer);
+        RunResult result =
+            undo(arguments, new PlanDialog(access, planOptions, pause, false, saved, runRecord));
+        return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
+      }
+    }
+  }
+
+  private RunResult undo(UndoArguments arguments, PlanDialog dialog)
+      throws IOException, InterruptedException {
+    try (SelectedSnapshot first = SnapshotSelector.select(dialog.context(), from);
+        SelectedSnapshot second =
+            to.isPresent() ? SnapshotSelector.select(dialog.context(), to.get()) : null) {
+      UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
+      PlanReport.Cluster cluster = dialog.checkCluster();
+      context.note("From: " + first.location());
+      // Where the end time lies between two snapshots, the dialog says which one it takes.
+      if (times.uncovered().isEmpty()) {
+        context.note(
+            "To:   "
+                + (second == null
+                    ? "the running cluster at " + cluster.address()
+                    : second.location()));
+      }
+      return new UndoDialog(dialog, cluster, times, arguments).run();
+    }
+  }
+
+  private UndoArguments readArguments() throws InvalidInputException {
+    if (from.isEmpty()) {
+      throw new InvalidInputException(
+          "FROM",
+          "is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
+    }
     List<String> lines =
         pathFile.isEmpty()
             ? List.of()
@@ -113,43 +168,21 @@ public final class UndoCommand implements Callable<Integer> {
     if (pathFile.isPresent() && lines.isEmpty()) {
       throw new InvalidInputException("--paths", "the file has no path");
     }
-    Choice choice =
-        new Choice(
-            context.namespace(),
-            complete(paths),
-            complete(lines),
-            complete(excluded),
-            complete(oldCredentials),
-            Set.of());
     // A wrong argument must show before the keys are entered.
     FutureTime.refuseAsStart(context, "FROM", from);
-    try (VaultClient vault = ClusterAccess.connect(context);
-        SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(context);
-        SelectedSnapshot first = SnapshotSelector.select(context, from);
-        SelectedSnapshot second =
-            to.isPresent() ? SnapshotSelector.select(context, to.get()) : null) {
-      UndoTimes times = UndoTimes.of(from, first, to, Optional.ofNullable(second), typedCommand());
-      ClusterAccess access = new ClusterAccess(context, input, vault, unsealer);
-      ClientPause.requireNone(access.api().in(""));
-      pause.checkConfirmation(access);
-      context.note("From: " + first.location());
-      // Where the end time lies between two snapshots, the dialog says which one it takes.
-      if (times.uncovered().isEmpty()) {
-        context.note(
-            "To:   "
-                + (second == null
-                    ? "the running cluster at " + access.address()
-                    : second.location()));
-      }
-      boolean complete = new UndoDialog(access, pause, planOptions, times, choice).run();
-      return complete ? ExitCode.SUCCESS : ExitCode.FAILED;
-    }
+    return new UndoArguments(
+        complete(paths),
+        complete(lines),
+        complete(excluded),
+        complete(oldCredentials),
+        new TimeWindow(TimeConverter.timeOfDay(from), to.flatMap(TimeConverter::timeOfDay)));
   }
 
-  private Set<FullPath> complete(List<String> typed) {
+  private List<String> complete(List<String> typed) {
+    String namespace = context.namespace();
     return typed.stream()
-        .map(path -> FullPath.of(context.namespace(), WantedPath.of(path).path()))
-        .collect(Collectors.toSet());
+        .map(path -> FullPath.of(namespace, WantedPath.of(path).path()).text())
+        .toList();
   }
 
   private UndoTimes.TypedCommand typedCommand() {

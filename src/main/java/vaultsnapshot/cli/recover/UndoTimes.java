@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UncoveredTime;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 
@@ -73,10 +74,10 @@ record UndoTimes(
             .orElse("You asked for the time up to %s.".formatted(end.asked()));
     return end.next()
         .map(next ->
-            "%s The snapshots are from %s and %s, so all changes between these go back, also the good ones."
+            "%s The nearest snapshots are from %s and %s. Every change between them would be reverted, including intended ones."
                 .formatted(asked, firstTime, next.time()))
         .orElse(
-            "%s There is no snapshot after that yet. With the running cluster as the end, all changes since %s go back, also the work that was done after the accident."
+            "%s There is no later snapshot yet. With the running cluster as the end, every change since %s would be reverted, including work done after the incident."
                 .formatted(asked, firstTime));
   }
 
@@ -87,7 +88,7 @@ record UndoTimes(
         "To do that, run:\n  " + commandEndingAt(end.next().map(UncoveredTime.Next::key));
     return selectsOneSnapshot()
         ? later
-        : "%s\nIf the accident was over by %s, run:\n  %s"
+        : "%s\nIf the incident was over by %s, run:\n  %s"
             .formatted(
                 later,
                 end.snapshotTime(),
@@ -101,6 +102,6 @@ record UndoTimes(
     end.ifPresent(word -> words.add(index, word));
     return words.stream()
         .map(Printable::shellWord)
-        .collect(Collectors.joining(" ", "vault-snapshot ", ""));
+        .collect(Collectors.joining(" ", CommandContext.program() + " ", ""));
   }
 }

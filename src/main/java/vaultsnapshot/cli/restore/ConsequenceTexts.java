@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.AccessTexts;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.ItemChanges;
 import vaultsnapshot.recovery.restore.Rotations;
@@ -91,17 +91,28 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
 
   /** Returns the row that stands before all other changes. */
   String access() {
-    AccessChanges access = consequences.access();
+    // A few groups mustn't vanish among many users.
+    Map<String, Long> siblings =
+        consequences.access().stream()
+            .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
     return row(
         "Access",
         list(
-            AccessChanges.HEADING + ":",
-            access.remarks().keySet().stream()
-                .sorted(Comparator.comparingLong(access.neighbours()))
-                .map(path ->
-                    (path + ": " + String.join("; ", access.describe(path, folding.showsAll())))
-                        .replaceFirst(": $", ""))
+            "Access changes. Check who regains access:",
+            consequences.access().stream()
+                .sorted(Comparator.comparingLong(each -> siblings.getOrDefault(parentOf(each), 0L)))
+                .map(this::describe)
                 .toList()));
+  }
+
+  private static String parentOf(Consequences.AccessRow row) {
+    return row.path().text().replaceFirst("[^/]*/?$", "");
+  }
+
+  private String describe(Consequences.AccessRow row) {
+    List<String> details = new ArrayList<>(row.steps());
+    details.addAll(AccessTexts.describe(row.path(), row.change(), folding.showsAll()));
+    return row.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
   }
 
   private static String key(Rotations.LostKey key) {

@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.cli.plan.AccessTexts;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.restore.Access;
 import vaultsnapshot.recovery.restore.ClusterComparison;
+import vaultsnapshot.recovery.restore.Consequences;
 import vaultsnapshot.recovery.restore.Node;
 import vaultsnapshot.recovery.restore.OldCluster;
 import vaultsnapshot.recovery.restore.RestorePlan;
@@ -101,7 +103,9 @@ final class NextSteps {
     if (plan.oldCluster() != OldCluster.RUNS) {
       plan.review()
           .consequences()
-          .flatMap(found -> found.access().destroyAdvice())
+          .flatMap(found ->
+              AccessTexts.destroyAdvice(
+                  found.access().stream().map(Consequences.AccessRow::change).toList(), ""))
           .ifPresent(steps::add);
       steps.addAll(ClientTexts.steps(plan.review().consequences(), folding));
     }

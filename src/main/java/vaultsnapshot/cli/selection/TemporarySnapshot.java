@@ -1,14 +1,20 @@
 package vaultsnapshot.cli.selection;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ProgressLine;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.archive.UnpackedArchive;
 import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.core.tasks.ParallelCalls;
@@ -25,6 +31,8 @@ public final class TemporarySnapshot implements AutoCloseable {
 
   /** Whether counted entries show the progress instead of bytes. */
   private boolean counts;
+
+  private Optional<String> sha256 = Optional.empty();
 
   private TemporarySnapshot(
       StagedFile file,
@@ -51,7 +59,21 @@ public final class TemporarySnapshot implements AutoCloseable {
   /** Copies and verifies a snapshot. */
   public static TemporarySnapshot copy(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    return copy(context, selected, context);
+    return copy(context, selected, context, UnaryOperator.identity());
+  }
+
+  /** Like {@link #copy}, and computes {@link #sha256} on the way. */
+  public static TemporarySnapshot copyAndHash(CommandContext context, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    MessageDigest digest = Sha256.newDigest();
+    TemporarySnapshot copy =
+        copy(context, selected, context, archive -> new DigestInputStream(archive, digest));
+    copy.sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
+    return copy;
+  }
+
+  public String sha256() {
+    return sha256.orElseThrow();
   }
 
   /** Two copies, which close together. */
@@ -71,8 +93,9 @@ public final class TemporarySnapshot implements AutoCloseable {
     Map<Integer, TemporarySnapshot> copies = new ConcurrentSkipListMap<>();
     try {
       ParallelCalls.run(calls -> {
-        calls.add(() -> copies.put(0, copy(context, first, context)));
-        calls.add(() -> copies.put(1, copy(context, second, context.withoutNotes())));
+        calls.add(() -> copies.put(0, copy(context, first)));
+        calls.add(() ->
+            copies.put(1, copy(context, second, context.withoutNotes(), UnaryOperator.identity())));
       });
     } catch (IOException | InterruptedException | RuntimeException failure) {
       for (TemporarySnapshot done : copies.values()) {
@@ -85,13 +108,17 @@ public final class TemporarySnapshot implements AutoCloseable {
   }
 
   private static TemporarySnapshot copy(
-      CommandContext context, SelectedSnapshot selected, CommandContext forProgress)
+      CommandContext context,
+      SelectedSnapshot selected,
+      CommandContext forProgress,
+      UnaryOperator<InputStream> filter)
       throws IOException, InterruptedException {
     StagedFile file = StagedFile.createIn(context.temporaryFolder());
     try {
       file.requireSpace(selected.sizeBytes());
       UnpackedArchive content =
-          selected.read(forProgress, "Reading", archive -> new UnpackedArchive(archive, file));
+          selected.read(
+              forProgress, "Reading", archive -> new UnpackedArchive(filter.apply(archive), file));
       SealedSnapshot.Source source =
           new SealedSnapshot.Source(selected.location(), selected.storedAt());
       return new TemporarySnapshot(file, content, selected, source, new ProgressLine(context));

@@ -16,6 +16,7 @@ import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.VaultVariables;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * The environment variables, streams and clock of a command.
@@ -102,10 +103,16 @@ public record CommandContext(
    * @param expected what the user should type, for the error message
    */
   public String ask(String question, String expected) throws IOException, InterruptedException {
+    return askForLine(question, expected).replaceAll("\\s", "");
+  }
+
+  /** Like {@link #ask}, but keeps the spaces between words. */
+  public String askForLine(String question, String expected)
+      throws IOException, InterruptedException {
     StandardInput.discardUnread();
     out.print(layouts.out().wrap(question));
     out.flush();
-    return new String(StandardInput.readText(in, expected), UTF_8).replaceAll("\\s", "");
+    return new String(StandardInput.readText(in, expected), UTF_8).strip();
   }
 
   /** Asks a question, and returns whether the answer is yes. */
@@ -117,6 +124,25 @@ public record CommandContext(
   public CommandContext with(InputStream input) {
     return new CommandContext(
         variables, input, out, err, terminal, clock, cluster, layouts, loginToken);
+  }
+
+  /** Returns the same context, which leaves standard output free for a JSON document. */
+  public CommandContext withTextOnStandardError() {
+    return new CommandContext(
+        variables,
+        in,
+        err,
+        err,
+        terminal,
+        clock,
+        cluster,
+        new Layout.Streams(layouts.err(), layouts.err()),
+        loginToken);
+  }
+
+  /** Returns how to start the CLI again. The launcher sets the property if it isn't on the PATH. */
+  public static String program() {
+    return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
   }
 
   /** Returns the same context with other layouts. */

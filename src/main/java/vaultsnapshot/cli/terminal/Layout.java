@@ -26,8 +26,10 @@ public record Layout(int width) {
   private static final Pattern FAILURE = Pattern.compile("(failed|BAD)\\b");
 
   /** The colours of ECMA-48. */
-  enum Colour {
+  public enum Colour {
     NONE(""),
+    BOLD("\u001b[1m"),
+    GREEN("\u001b[32m"),
     RED("\u001b[31m"),
     YELLOW("\u001b[33m");
 
@@ -35,6 +37,14 @@ public record Layout(int width) {
 
     Colour(String code) {
       this.code = code;
+    }
+
+    /** Only the colour's own codes bypass the escaping of {@link SafeOutput}. */
+    public void println(PrintStream stream, String line) {
+      stream.writeBytes(code.getBytes(UTF_8));
+      stream.print(line);
+      stream.writeBytes((this == NONE ? "" : "\u001b[0m").getBytes(UTF_8));
+      stream.println();
     }
   }
 
@@ -86,10 +96,7 @@ public record Layout(int width) {
       if (given == Colour.NONE && !line.startsWith(" ")) {
         colour = colourOfLabel(line);
       }
-      stream.writeBytes(colour.code.getBytes(UTF_8));
-      stream.print(wrap(line));
-      stream.writeBytes((colour == Colour.NONE ? "" : "\u001b[0m").getBytes(UTF_8));
-      stream.println();
+      colour.println(stream, wrap(line));
     }
   }
 

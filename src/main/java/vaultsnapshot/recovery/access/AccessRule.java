@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.access;
 
+import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -16,9 +17,16 @@ final class AccessRule {
       Pattern.compile("(?s)sys/(mounts|quotas|policies/password|storage|audit|config)/.*");
 
   /**
-   * What of a PKI engine has or builds lists of revocations. The empty name is the engine itself.
+   * In a secrets engine: what issues credentials, signs or revokes. The empty name is the engine
+   * itself.
    */
-  private static final Pattern REVOCATIONS = Pattern.compile("(?s)((cert|issuer)/.*|config/crl)?");
+  private static final Pattern ISSUING =
+      Pattern.compile(
+          "(?s)((cel/|static-)?roles?/.*|(roleset|library|(static|impersonated)-account|cert|issuer)/.*|config/(crl|ca|issuers|zeroaddress))?");
+
+  /** These engines issue no credentials, and a KV secret can have any name. */
+  private static final Set<String> DATA_ENGINES =
+      Set.of("kv", "generic", "cubbyhole", "transit", "totp", "gcpkms");
 
   private AccessRule() {}
 
@@ -33,8 +41,9 @@ final class AccessRule {
     }
     return snapshot
         .owning(path)
-        .filter(engine -> engine.mount().type().equals("pki") && path.startsWith(engine.fullPath()))
-        .filter(engine -> REVOCATIONS.matcher(path.substring(engine.fullPath().length())).matches())
+        .filter(engine ->
+            !DATA_ENGINES.contains(engine.mount().rootType()) && path.startsWith(engine.fullPath()))
+        .filter(engine -> ISSUING.matcher(path.substring(engine.fullPath().length())).matches())
         .isPresent();
   }
 

@@ -18,10 +18,6 @@ public final class LiveHolders {
   /** Each holder takes a request, and somebody waits for the plan. */
   private static final int MAX_HOLDERS = 1_000;
 
-  private static final String REFUSED =
-      "your token may not read all users, roles, entities and groups";
-  private static final String WITH_SNAPSHOT = "; --exact counts them in a snapshot";
-
   /** Where each type of login method has its holders. */
   private static final Map<String, List<String>> FOLDERS =
       Map.of(
@@ -46,7 +42,7 @@ public final class LiveHolders {
     LiveHolders live = new LiveHolders(api);
     live.listAll();
     if (live.names.size() > MAX_HOLDERS) {
-      live.holders.miss("there are more than %d to ask%s".formatted(MAX_HOLDERS, WITH_SNAPSHOT));
+      live.holders.miss(AccessChange.Gap.NEEDS_SNAPSHOT);
       return live.holders;
     }
     ParallelCalls.run(calls -> {
@@ -67,7 +63,7 @@ public final class LiveHolders {
               .flatMap(types -> types.getValue().stream())
               .toList();
       if (folders.isEmpty()) {
-        holders.miss("auth/%s can't be searched%s".formatted(path, WITH_SNAPSHOT));
+        holders.miss(AccessChange.Gap.NEEDS_SNAPSHOT);
       }
       list("auth/" + path, folders);
     }
@@ -88,7 +84,7 @@ public final class LiveHolders {
   private <T> T orMissed(Task<T> request, T nothing) throws IOException, InterruptedException {
     Optional<T> answer = Task.unlessRefused(request);
     if (answer.isEmpty()) {
-      holders.miss(REFUSED);
+      holders.miss(AccessChange.Gap.PERMISSION_DENIED);
     }
     return answer.orElse(nothing);
   }

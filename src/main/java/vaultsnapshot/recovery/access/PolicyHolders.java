@@ -12,9 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
@@ -35,7 +33,7 @@ public final class PolicyHolders {
   private final Map<String, Map<String, Integer>> counts = new HashMap<>();
 
   /** Why some holders weren't counted. */
-  private Optional<String> gap = Optional.empty();
+  private Optional<AccessChange.Gap> gap = Optional.empty();
 
   PolicyHolders() {}
 
@@ -96,31 +94,18 @@ public final class PolicyHolders {
       case "user" -> "user";
       case "entity" -> "entity";
       case "group", "team" -> "group";
-      case "config" -> "login method";
+      case "config" -> "auth method";
       default -> "role";
     };
   }
 
-  synchronized void miss(String reason) {
+  synchronized void miss(AccessChange.Gap reason) {
     gap = Optional.of(reason);
   }
 
-  synchronized String describe(String policy) {
-    if (policy.equals("default")) {
-      return "nearly every token has it";
-    }
-    String known =
-        counts.getOrDefault(policy, Map.of()).entrySet().stream()
-            .map(kind -> Amounts.count(kind.getValue(), kind.getKey()))
-            .collect(Collectors.joining(", "));
-    if (gap.isPresent()) {
-      return "who has it now is unknown, because "
-          + gap.get()
-          + (known.isEmpty() ? "" : " (at least " + known + ")");
-    }
-    return (known.isEmpty()
-            ? "no user, role, entity or group has it now"
-            : "who has it now: " + known)
-        + "; it also applies to older tokens that name it";
+  synchronized AccessChange.Attachments of(String policy) {
+    return new AccessChange.Attachments(
+        counts.getOrDefault(policy, Map.of()),
+        policy.equals("default") ? Optional.of(AccessChange.Gap.DEFAULT_POLICY) : gap);
   }
 }

@@ -83,17 +83,4 @@ public record SecretId(String role, String accessor, String metadata, String cre
         .filter(end -> end.isAfter(Instant.EPOCH) && end.isBefore(now))
         .isPresent();
   }
-
-  SecretId at(String otherPath) {
-    return new SecretId(otherPath, accessor, metadata, createdAt);
-  }
-
-  String describe(boolean withRole) {
-    return "a secret ID%s works again: accessor %s, created at %s%s"
-        .formatted(
-            withRole ? " of " + role : "",
-            accessor,
-            createdAt,
-            metadata.isEmpty() ? "" : ", metadata " + metadata);
-  }
 }

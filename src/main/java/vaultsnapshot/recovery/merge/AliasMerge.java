@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -103,7 +104,7 @@ final class AliasMerge {
     } else if (added.isSame(present)) {
       removed.add(added.id());
     } else {
-      draft.leave(added.owner().id(), Reason.EDITED_AGAIN, List.of("aliases"));
+      draft.leave(added.owner().id(), Reason.EDITED_LATER, List.of("aliases"));
     }
   }
 
@@ -133,7 +134,7 @@ final class AliasMerge {
     } else if (after == null
         ? (present != null || hasDeletedSuccessor(old))
         : !after.isSame(present)) {
-      draft.leave(owner, Reason.EDITED_AGAIN, List.of("aliases"));
+      draft.leave(owner, Reason.EDITED_LATER, List.of("aliases"));
     } else if (present != null && !draft.reach.overwrites()) {
       draft.leave(owner, Reason.ALIAS_TAKEN, List.of(draft.presentPathOf(present.owner().id())));
     } else if (present != null && choice.excludes(draft.refOf(present.owner().id()))) {

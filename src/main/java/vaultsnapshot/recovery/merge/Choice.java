@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.FullPath;
  *     changes are chosen
  * @param oldCredentials the items whose passwords and keys go back too
  * @param refused the IDs of items that the plan can't write. The merge does without them
+ * @param withheld the exact paths of changes that were taken out of a plan
  */
 public record Choice(
     String namespace,
@@ -24,13 +25,27 @@ public record Choice(
     Set<FullPath> lines,
     Set<FullPath> excluded,
     Set<FullPath> oldCredentials,
-    Set<String> refused) {
+    Set<String> refused,
+    Set<FullPath> withheld) {
+  public Choice(
+      String namespace,
+      Set<FullPath> paths,
+      Set<FullPath> lines,
+      Set<FullPath> excluded,
+      Set<FullPath> oldCredentials,
+      Set<String> refused) {
+    this(namespace, paths, lines, excluded, oldCredentials, refused, Set.of());
+  }
+
+  public Choice withholding(Set<FullPath> exactPaths) {
+    return new Choice(namespace, paths, lines, excluded, oldCredentials, refused, exactPaths);
+  }
 
   /** Returns the same choice without some items. */
   public Choice refusing(Set<String> ids) {
     Set<String> all = new HashSet<>(refused);
     all.addAll(ids);
-    return new Choice(namespace, paths, lines, excluded, oldCredentials, all);
+    return new Choice(namespace, paths, lines, excluded, oldCredentials, all, withheld);
   }
 
   public boolean wants(ItemRef item) {
@@ -48,7 +63,7 @@ public record Choice(
 
   /** Returns whether an item must stay as it is, also if another write implies a change of it. */
   public boolean excludes(ItemRef item) {
-    return refused.contains(item.id()) || matches(excluded, item);
+    return refused.contains(item.id()) || withheld.contains(item.path()) || matches(excluded, item);
   }
 
   /** Returns whether the item's exact path was typed on the command line. */

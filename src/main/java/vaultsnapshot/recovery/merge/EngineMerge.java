@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
@@ -79,7 +80,7 @@ public final class EngineMerge {
       return Merge.leaving(item, Reason.DELETED_LATER);
     }
     if (!present.equals(after) && !isWaiting) {
-      return Merge.leaving(item, Reason.EDITED_AGAIN, "path");
+      return Merge.leaving(item, Reason.EDITED_LATER, "path");
     }
     if (!states.now.hasNamespaceOf(old)) {
       return Merge.leaving(item, Reason.NAMESPACE_DELETED);

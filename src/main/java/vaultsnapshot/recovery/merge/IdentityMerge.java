@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -133,7 +134,7 @@ public final class IdentityMerge {
         draft.put(now.get().withSettings(result.fields(), old));
       }
       if (!result.conflicts().isEmpty()) {
-        draft.leave(old.id(), Reason.EDITED_AGAIN, result.conflicts());
+        draft.leave(old.id(), Reason.EDITED_LATER, result.conflicts());
       }
     }
     if (old.hasLostMfaSecretsIn(after) && old.hasLostMfaSecretsIn(now.get())) {

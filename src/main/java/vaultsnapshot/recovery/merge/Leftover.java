@@ -1,6 +1,10 @@
 package vaultsnapshot.recovery.merge;
 
 import java.util.List;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * A change of the accident that stays. It contains no secret.
@@ -10,5 +14,21 @@ import java.util.List;
 public record Leftover(ItemRef item, Reason reason, List<String> details) {
   public boolean isFailure() {
     return reason.kind() != Reason.Kind.NOTE;
+  }
+
+  public Note asNote() {
+    return reason.hasPaths()
+        ? reason.about(details.stream().map(FullPath::new).toList())
+        : reason.listing(details);
+  }
+
+  public Skip asSkip() {
+    Skip.Category category =
+        switch (reason.kind()) {
+          case CONFLICT -> Skip.Category.CONFLICT;
+          case IMPOSSIBLE -> Skip.Category.FAILED;
+          case NOTE -> Skip.Category.OMITTED;
+        };
+    return new Skip(item.path(), category, asNote());
   }
 }

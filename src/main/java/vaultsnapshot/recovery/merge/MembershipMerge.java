@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 
 /**

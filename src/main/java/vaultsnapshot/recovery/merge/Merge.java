@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 
@@ -77,7 +78,7 @@ public record Merge(List<Wanted> wanted, List<Leftover> leftovers) {
   /** Returns the write and the conflicts that follow from the merge of an item's fields. */
   static Merge ofFields(ItemRef item, FieldMerge.Result result, Supplier<Wanted> write) {
     return (result.writes() ? writing(write.get()) : NOTHING)
-        .noting(item, Reason.EDITED_AGAIN, apiNames(result.conflicts()))
+        .noting(item, Reason.EDITED_LATER, apiNames(result.conflicts()))
         .noting(item, Reason.EDITED_BESIDE, apiNames(result.editedBeside()))
         .noting(item, Reason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()))
         .noting(item, Reason.BOUND_TO_SETTINGS, apiNames(result.boundToSettings()));

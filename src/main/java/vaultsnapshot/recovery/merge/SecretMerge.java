@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
 
 /**

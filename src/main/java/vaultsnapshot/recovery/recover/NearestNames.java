@@ -2,12 +2,15 @@ package vaultsnapshot.recovery.recover;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Keeps the few names that are most like a mistyped one, however many there are. */
 final class NearestNames {
@@ -25,10 +28,10 @@ final class NearestNames {
     this.wantedPairs = pairsIn(wanted);
   }
 
-  static String list(String wanted, Collection<String> names) {
+  static Note list(String wanted, Collection<String> paths) {
     NearestNames list = new NearestNames(wanted);
-    names.forEach(list::add);
-    return list.text();
+    paths.forEach(list::add);
+    return list.asNote();
   }
 
   /** Rates a name by the share of pairs of letters that it has in common with the wanted one. */
@@ -53,8 +56,10 @@ final class NearestNames {
     return count == 0;
   }
 
-  String text() {
-    return Printable.line(nearest.stream().map(Rated::name).collect(Collectors.joining(", ")))
-        + (count > nearest.size() ? ", and %d more".formatted(count - nearest.size()) : "");
+  Note asNote() {
+    return new Note(
+        Problem.SIMILAR_PATHS,
+        nearest.stream().map(each -> new FullPath(each.name())).toList(),
+        List.of(Long.toString(count - nearest.size())));
   }
 }

@@ -8,22 +8,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.LiveHolders;
 import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner;
 import vaultsnapshot.recovery.recover.online.ApiIds;
 import vaultsnapshot.recovery.recover.online.ApiKind;
@@ -50,15 +55,15 @@ import vaultsnapshot.recovery.write.api.StoredIssuers;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.ClusterIds;
-import vaultsnapshot.recovery.write.references.IdOwner;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
 
 /**
  * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each adds to the {@link
  * Findings}, and none writes.
  */
-final class Planner {
+public final class Planner {
   private final RecoveryRequest request;
+  private final Set<FullPath> withheld;
   private final Engines older;
   private final LiveEngines liveEngines;
   private final Runnable onCompared;
@@ -66,13 +71,20 @@ final class Planner {
   private final PausePlanner pausePlanner;
   private final OnlinePlanner online;
 
-  Planner(
+  /**
+   * @param withheld the exact paths of changes that were taken out of an earlier plan
+   * @param cluster is only read if a path needs a pause, or the request allows one
+   * @param progress receives the number of compared items
+   */
+  public Planner(
       RecoveryRequest typed,
+      Set<FullPath> withheld,
       OpenSnapshot opened,
       Task<PresentCluster> cluster,
       IntConsumer progress)
       throws IOException {
     opened.namespace(typed.api().namespace()); // Explains if it doesn't exist.
+    this.withheld = withheld;
     this.older = new Engines(opened);
     this.request =
         new RecoveryRequest(
@@ -85,15 +97,20 @@ final class Planner {
     this.liveEngines = new LiveEngines(request.api());
     AtomicInteger compared = new AtomicInteger();
     this.onCompared = () -> progress.accept(compared.incrementAndGet());
-    this.findings = new Findings(request, onCompared);
+    this.findings = new Findings(request, withheld, onCompared);
     this.pausePlanner =
         new PausePlanner(request, older, findings, Planner::isWritableByApi, cluster);
     this.online = new OnlinePlanner(request, older, liveEngines, findings);
   }
 
-  RecoveryPlan plan() throws IOException, InterruptedException {
-    Map<WantedPath, Route> routes = chooseRoutes();
-    Map<WantedPath, String> absent = planWhatNeedsAPause(routes);
+  /**
+   * Compares the snapshot with the live cluster, and changes nothing.
+   *
+   * @param hasAllPaths false if the request has only the paths that a newer snapshot lacked
+   */
+  public RecoveryPlan plan(boolean hasAllPaths) throws IOException, InterruptedException {
+    Map<WantedPath, Route> routes = chooseRoutes(hasAllPaths);
+    Map<WantedPath, List<Note>> absent = planWhatNeedsAPause(routes);
     // The API makes new IDs, and the pause writes old ones, so one run must not mix them.
     boolean pauses = !findings.pause().isEmpty() || request.may(Permission.EXACT);
     if (pauses) {
@@ -101,11 +118,14 @@ final class Planner {
     }
     absent.putAll(planOnline(routes));
     // An empty engine can still be moved back.
-    absent.keySet().removeIf(path -> findings.decisions().containsKey(path.path()));
+    absent
+        .keySet()
+        .removeIf(path ->
+            findings.decisions().containsKey(path.path())
+                || withheld.contains(new FullPath(path.path())));
     requireUsedExclusions();
     checkRevocations(routes);
-    return checkReferences(
-        readIdentities(pauses), new SimilarPaths(older, request::show).suggest(absent));
+    return checkReferences(readIdentities(pauses), new SimilarPaths(older).suggest(absent));
   }
 
   /** Only the snapshot shows where a namespace ends, and how the server has stored a name. */
@@ -114,7 +134,7 @@ final class Planner {
     List<String> excluded =
         typed.excluded().stream().map(path -> spell(WantedPath.of(path)).path()).toList();
     Map<String, String> stored =
-        new SimilarPaths(older, UnaryOperator.identity())
+        new SimilarPaths(older)
             .resolve(
                 Stream.concat(paths.stream().map(WantedPath::path), excluded.stream())
                     .collect(Collectors.toSet()));
@@ -137,7 +157,8 @@ final class Planner {
         && ApiKind.of(engine.mount()).filter(kind -> kind.owns(record.itemName())).isPresent();
   }
 
-  private Map<WantedPath, Route> chooseRoutes() throws IOException, InterruptedException {
+  private Map<WantedPath, Route> chooseRoutes(boolean hasAllPaths)
+      throws IOException, InterruptedException {
     Router router = new Router(request, older, new RunningCluster());
     Map<WantedPath, Route> routes = new LinkedHashMap<>();
     for (WantedPath path : request.selection().paths()) {
@@ -145,7 +166,7 @@ final class Planner {
     }
     // A path that is absent or refused can be that of an engine.
     if (request.may(Permission.WHOLE)
-        && !request.may(Permission.ONLY_REST)
+        && hasAllPaths
         && routes.values().stream()
             .allMatch(
                 route -> engineOf(route).isPresent() && !(route instanceof Route.WholeEngine))) {
@@ -156,14 +177,14 @@ final class Planner {
   }
 
   /** Returns why the snapshot has nothing at some paths that don't go through the API. */
-  private Map<WantedPath, String> planWhatNeedsAPause(Map<WantedPath, Route> routes)
+  private Map<WantedPath, List<Note>> planWhatNeedsAPause(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
-    Map<WantedPath, String> absent = new LinkedHashMap<>();
+    Map<WantedPath, List<Note>> absent = new LinkedHashMap<>();
     Map<WantedPath, Engine> paths = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
       switch (route.getValue()) {
-        case Route.Refused(String reason) -> findings.refuse(route.getKey().path(), reason);
-        case Route.Absent(String reason) -> absent.put(route.getKey(), reason);
+        case Route.Refused(Note reason) -> findings.refuse(route.getKey().path(), reason);
+        case Route.Absent(List<Note> reasons) -> absent.put(route.getKey(), reasons);
         case Route.WholeEngine(Engine engine) -> pausePlanner.planWhole(engine, false);
         case Route.Records(Engine engine) -> paths.put(route.getKey(), engine);
         case Route.Online _ -> {}
@@ -180,10 +201,7 @@ final class Planner {
 
     paths.forEach((path, engine) -> {
       if (!findings.isFound(respell(path, engine))) {
-        absent.put(
-            path,
-            "%s isn't in this snapshot. Type it as 'vault-snapshot diff' prints it, and a folder with a slash at its end."
-                .formatted(request.show(path.path())));
+        absent.put(path, List.of(Problem.NOT_IN_SNAPSHOT.note(), Problem.PATH_SYNTAX.note()));
       }
     });
     return absent;
@@ -214,9 +232,9 @@ final class Planner {
   }
 
   /** Returns why the snapshot has nothing at some paths. */
-  private Map<WantedPath, String> planOnline(Map<WantedPath, Route> routes)
+  private Map<WantedPath, List<Note>> planOnline(Map<WantedPath, Route> routes)
       throws IOException, InterruptedException {
-    Map<WantedPath, String> absent = new LinkedHashMap<>();
+    Map<WantedPath, List<Note>> absent = new LinkedHashMap<>();
     Map<String, List<WantedPath>> byEngine = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, Route> route : routes.entrySet()) {
       WantedPath path = route.getKey();
@@ -283,10 +301,11 @@ final class Planner {
 
   /** A refusal can kill further references, so each one starts the merge and the check again. */
   private RecoveryPlan checkReferences(
-      List<IdentityPlanner> planners, Map<WantedPath, String> absent)
+      List<IdentityPlanner> planners, Map<WantedPath, List<Note>> absent)
       throws IOException, InterruptedException {
     ClusterIds apiIds = new ApiIds(request.api(), liveEngines);
-    Map<String, String> refusals = new HashMap<>();
+    Map<String, List<Note>> refusals = new HashMap<>();
+    withheld.forEach(path -> refusals.put(path.text(), List.of()));
     while (true) {
       Findings all = findings.copy();
       List<Wanted.EntityOrGroup> identities = new ArrayList<>();
@@ -298,8 +317,7 @@ final class Planner {
           ReferenceCheck.run(
               all.referencesOfWrites(),
               pausePlanner.ids,
-              pausePlanner.hasReadCluster() ? Optional.empty() : Optional.of(apiIds),
-              new ReferenceCheck.Wording(request::show, IdOwner::advice));
+              pausePlanner.hasReadCluster() ? Optional.empty() : Optional.of(apiIds));
       if (result.refusals().isEmpty()) {
         result
             .deadReferences()
@@ -323,37 +341,38 @@ final class Planner {
             (_, issuer) -> request.selection().contains(issuer.path().text()),
             liveEngines)
         .forEach((issuer, signer) -> {
-          String problem =
-              "%s has revoked this CA since the snapshot, and no revocation is lifted. Clients that check will refuse its certificates, so have a new one signed."
-                  .formatted(Printable.line(request.show(signer)));
+          Note problem = Problem.REVOKED_BY_PARENT.about(new FullPath(signer));
           findings.amend(issuer.path().text(), each -> each.failing(List.of(problem)));
         });
   }
 
-  private RecoveryPlan build(Findings all, OnlinePlan throughApi, Map<WantedPath, String> absent)
+  private RecoveryPlan build(
+      Findings all, OnlinePlan throughApi, Map<WantedPath, List<Note>> absent)
       throws IOException, InterruptedException {
-    Map<String, Decision> shown = new TreeMap<>();
-    Set<String> paused = new TreeSet<>();
-    all.decisions()
-        .forEach((path, decision) -> {
-          shown.put(request.show(path), decision);
-          if (decision.writes() && all.isInPause(path)) {
-            paused.add(request.show(path));
-          }
-        });
     PauseContent pause = all.pause();
+    List<Wanted.Repair> repairs = findRepairs();
+    List<Skip> skipped = new ArrayList<>(online.skipped());
+    all.decisions()
+        .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
+    absent.forEach((path, reasons) ->
+        skipped.add(new Skip(new FullPath(path.path()), Skip.Category.ABSENT, reasons)));
+    if (!pause.isEmpty()) {
+      skipped.addAll(findObstacles(all, pause));
+    }
+    List<Note> notices = new ArrayList<>(online.notices(all));
+    notices.addAll(Notice.ofWholeMounts(pause.engines()));
+    if (all.decisions().values().stream()
+        .anyMatch(each -> each.writes() && each.difference().has(SideEffect.NEW_ID))) {
+      notices.add(Notice.NEW_IDS.note());
+    }
     return new RecoveryPlan(
         request,
-        shown,
-        all.same(),
-        paused,
-        all.pauseReplacesApi(),
-        findAccessChanges(all, pause),
+        Plan.of(describe(all, pause, repairs), skipped, notices, all.same()),
+        all,
         throughApi,
         pause,
-        findRepairs(),
-        pause.isEmpty() ? Map.of() : findObstacles(all, pause),
-        absent);
+        repairs,
+        List.copyOf(absent.keySet()));
   }
 
   private List<Wanted.Repair> findRepairs() throws IOException, InterruptedException {
@@ -371,26 +390,46 @@ final class Planner {
             older,
             liveEngines,
             fresh,
-            (_, item) -> request.selection().contains(item.path().text()),
+            (_, item) ->
+                request.selection().contains(item.path().text()) && !withheld.contains(item.path()),
             _ -> false)
         .find(engines);
   }
 
-  private AccessChanges findAccessChanges(Findings all, PauseContent pause)
+  private List<PlannedChange> describe(
+      Findings all, PauseContent pause, List<Wanted.Repair> repairs)
       throws IOException, InterruptedException {
-    return AccessChanges.of(
-            all.decisions().keySet().stream().filter(all::writes).toList(),
+    Map<FullPath, AccessChange> access =
+        AccessChanges.of(
+            all.decisions().keySet().stream().filter(all::writes).map(Findings::pathOf).toList(),
             List.of(older),
             namespace ->
                 pausePlanner.hasReadCluster() || request.may(Permission.EXACT)
                     ? PolicyHolders.in(pausePlanner.presentEngines(), namespace)
                     : LiveHolders.read(request.api().in(namespace)),
-            pause.secretIdsFrom(older),
-            request::show)
-        .withUnknownRecords(pause.recreatedUnknownRecords());
+            pause.secretIdsFrom(older));
+    List<PlannedChange> changes = new ArrayList<>();
+    all.decisions()
+        .forEach((key, decision) -> {
+          if (decision.writes()) {
+            FullPath path = Findings.pathOf(key);
+            changes.add(
+                decision
+                    .difference()
+                    .asChange(path, Optional.ofNullable(access.get(path)), all.isInPause(key))
+                    .noting(
+                        key.endsWith(Findings.TWIN)
+                            ? List.of(SideEffect.SHARED_PATH.note())
+                            : List.of()));
+          }
+        });
+    repairs.forEach(repair ->
+        changes.add(
+            Repairs.describe(repair).asChange(repair.item().path(), Optional.empty(), false)));
+    return changes;
   }
 
-  private Map<String, String> findObstacles(Findings all, PauseContent content)
+  private List<Skip> findObstacles(Findings all, PauseContent content)
       throws IOException, InterruptedException {
     // A login method is moved back to its old path, or gives way to the one that had its path.
     Predicate<Engine> losesTokens =
@@ -402,11 +441,7 @@ final class Planner {
                 .isPresent();
     PresentCluster cluster = pausePlanner.present();
     return Obstacles.find(
-        cluster,
-        content,
-        request.api().namespace(),
-        new OwnToken(cluster, content.identities(), losesTokens),
-        isReplaced);
+        cluster, content, new OwnToken(cluster, content.identities(), losesTokens), isReplaced);
   }
 
   private final class RunningCluster implements Router.Cluster {

@@ -2,6 +2,8 @@ package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,16 +12,24 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.Polling;
+import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.online.MissingEngine;
-import vaultsnapshot.recovery.recover.plan.Decision;
+import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.ChangedSincePlan;
 import vaultsnapshot.recovery.write.api.IdentityWrites;
 import vaultsnapshot.recovery.write.api.LiveEngine;
@@ -41,18 +51,15 @@ public final class Recovery {
   private final Polling polling;
 
   private final Set<String> recovered = ConcurrentHashMap.newKeySet();
-  private final Map<String, String> failures;
-  private final Map<String, Difference> expiring;
-  private final Map<String, List<String>> lostFields;
+  private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+
+  /** What only reading an item back has shown. */
+  private final List<Skip> omissions = Collections.synchronizedList(new ArrayList<>());
 
   public Recovery(RecoveryPlan plan, Polling polling) {
     this.request = plan.request();
     this.plan = plan;
     this.polling = polling;
-
-    this.lostFields = new ConcurrentSkipListMap<>(plan.lostFields());
-    this.failures = new ConcurrentSkipListMap<>(plan.refusals());
-    this.expiring = new ConcurrentSkipListMap<>(plan.items(Decision.Action.EXPIRES));
   }
 
   /**
@@ -62,8 +69,16 @@ public final class Recovery {
    * @throws IOException if an engine has changed, or couldn't be enabled again. Then no item was
    *     written through the API
    */
-  public RecoveryResult run(IntConsumer progress) throws IOException {
+  public RunResult run(IntConsumer progress) throws IOException, InterruptedException {
     try {
+      for (Wanted.Repair repair : plan.repairs()) {
+        String path = repair.item().path().text();
+        Repairs.run(request.api(), repair)
+            .ifPresentOrElse(error -> failures.put(path, error), () -> recovered.add(path));
+      }
+      if (plan.writes().isEmpty()) {
+        return result();
+      }
       for (LiveEngine engine : plan.online().engines()) {
         if (!engine.isUnchanged()) {
           throw new ExplainedException(
@@ -75,10 +90,20 @@ public final class Recovery {
         engine.enable();
       }
       writeAll(progress);
-      return new RecoveryResult(recovered.size(), failures, expiring, lostFields, false);
+      return result();
     } catch (InterruptedException | ClosedByInterruptException interrupted) {
-      return new RecoveryResult(recovered.size(), failures, expiring, lostFields, true);
+      throw new InterruptedException(
+          "Interrupted after writing %d of %d. Run the same command again to write the rest."
+              .formatted(recovered.size(), plan.writes().size()));
     }
+  }
+
+  private RunResult result() {
+    List<Skip> remaining = new ArrayList<>(omissions);
+    failures.forEach((key, error) ->
+        remaining.add(
+            new Skip(Findings.pathOf(key), Skip.Category.FAILED, Problem.ERROR.note(error))));
+    return RunResult.of(recovered.stream().map(Findings::pathOf).toList(), remaining, List.of());
   }
 
   private void writeAll(IntConsumer progress) throws IOException, InterruptedException {
@@ -91,11 +116,10 @@ public final class Recovery {
       for (ItemSource source : plan.online().sources()) {
         source
             .reader()
-            .forEach((fullPath, compare) -> {
-              String path = request.show(fullPath);
+            .forEach((path, compare) -> {
               Difference planned = open.remove(path);
               if (planned != null) {
-                log.attempt(new FullPath(fullPath), () -> write(path, compare, planned));
+                log.attempt(new FullPath(path), () -> write(path, compare, planned));
               }
             });
       }
@@ -104,7 +128,7 @@ public final class Recovery {
     } catch (ExplainedException outage) {
       unwritten = outage;
     }
-    log.failures().forEach((path, reason) -> failures.put(request.show(path.text()), reason));
+    log.failures().forEach((path, reason) -> failures.put(path.text(), reason));
     recovered.removeAll(failures.keySet());
     // After an outage, this includes the writes that were under way.
     for (String path : plan.writes().keySet()) {
@@ -126,16 +150,21 @@ public final class Recovery {
     }
     if (left.state() != State.SAME) {
       String rest =
-          left.state() == State.MISSING ? "it is missing" : String.join(", ", left.remarks());
+          left.state() == State.MISSING
+              ? "it is missing"
+              : Printable.line(
+                  left.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", ")));
       throw new ExplainedException("Vault accepted it, but it still differs: " + rest);
     }
     recovered.add(path);
     // An item with a new ID now looks as if somebody had created it again.
-    if (!left.lost().isEmpty() && !left.marks().contains(Difference.Mark.CREATED_AGAIN)) {
-      lostFields.put(path, planned.losing(left.lost()).lost());
-    }
-    if (!left.remarks().isEmpty()) {
-      expiring.put(path, left);
+    List<Note> notes =
+        new ArrayList<>(
+            left.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : left.lost());
+    notes.removeAll(planned.lost());
+    notes.addAll(left.remarks());
+    if (!notes.isEmpty()) {
+      omissions.add(new Skip(Findings.pathOf(path), Skip.Category.OMITTED, notes));
     }
   }
 
@@ -143,7 +172,7 @@ public final class Recovery {
   private boolean isAsPlanned(String path, Difference now, Difference planned) {
     boolean isInNewEngine =
         plan.online().missingEngines().stream()
-            .anyMatch(engine -> path.startsWith(engine.shownPath()));
+            .anyMatch(engine -> path.startsWith(engine.live().fullPath()));
     return isInNewEngine ? now.state() == State.MISSING : now.isAsIn(planned);
   }
 

@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.recover;
 
+import java.util.List;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.Engine;
 
 /** The way by which a typed path comes back. {@link Router} chooses it once for each path. */
@@ -20,11 +22,11 @@ sealed interface Route {
   record WholeEngine(Engine engine) implements Route {}
 
   /** Not at all. No other snapshot would help. */
-  record Refused(String reason) implements Route {}
+  record Refused(Note reason) implements Route {}
 
   /**
    * Not from this snapshot, which lacks the engine or its data. An older one may have it. The other
    * routes find out while they read that the engine lacks a single item.
    */
-  record Absent(String reason) implements Route {}
+  record Absent(List<Note> reasons) implements Route {}
 }

@@ -1,11 +1,15 @@
 package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.recover.online.ApiKind;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -19,14 +23,14 @@ import vaultsnapshot.recovery.write.api.StoredIssuers;
 /** Chooses the {@link Route} of each path. It compares no item. */
 final class Router {
   /** What {@code diff} shows, but isn't an item of an engine. */
-  private static final Map<String, String> IMPOSSIBLE =
+  private static final Map<String, Note> IMPOSSIBLE =
       Map.of(
           "sys/audit/",
-          "An audit device can stop the cluster, so enable it yourself. 'vault-snapshot diff' shows no options; your configuration has them.",
+          Reason.AUDIT_DEVICE.note(),
           "sys/namespaces/",
-          "Only 'restore' brings back all of a namespace. To recover its secrets, transit keys, CAs and policies, first run 'bao namespace create'.",
+          Reason.NAMESPACE_DELETED.note(),
           "sys/raw/",
-          "It lies outside all engines, so only 'restore' can bring it back.");
+          Problem.OUTSIDE_MOUNTS.note());
 
   private final RecoveryRequest request;
   private final Engines older;
@@ -57,7 +61,7 @@ final class Router {
    */
   Route routeOf(WantedPath wanted) throws IOException, InterruptedException {
     String namespace = older.namespaceOf(wanted.path());
-    Optional<String> refusal = whyRefused(wanted, namespace);
+    Optional<Note> refusal = whyRefused(wanted, namespace);
     if (refusal.isPresent()) {
       return new Route.Refused(refusal.get());
     }
@@ -65,12 +69,11 @@ final class Router {
     Optional<Engine> owner = older.owning(wanted.path());
     if (owner.isEmpty()) {
       return new Route.Absent(
-          "%s isn't in this snapshot. Its engines and login methods are: %s"
-              .formatted(
-                  request.show(wanted.path()),
-                  NearestNames.list(
-                      wanted.path().substring(FullPath.prefixOf(namespace).length()),
-                      home.enginePaths())));
+          List.of(
+              Problem.NOT_IN_SNAPSHOT.note(),
+              NearestNames.list(
+                  wanted.path(),
+                  home.enginePaths().stream().map(FullPath.prefixOf(namespace)::concat).toList())));
     }
     Engine engine = owner.get();
     if (wanted.onlyPlace()) {
@@ -83,7 +86,7 @@ final class Router {
     }
     Optional<String> incomplete = home.whyIncomplete(engine.mount());
     if (incomplete.isPresent() && (isEngine || wanted.isFolder())) {
-      return new Route.Absent(incomplete.get());
+      return new Route.Absent(List.of(Problem.ERROR.note(incomplete.get())));
     }
     if (isEngine && request.may(Permission.WHOLE)) {
       return asWhole(wanted, engine);
@@ -108,26 +111,25 @@ final class Router {
     return wanted.asFolder().path().equals(engine.fullPath());
   }
 
-  private Optional<String> whyRefused(WantedPath wanted, String namespace)
+  private Optional<Note> whyRefused(WantedPath wanted, String namespace)
       throws IOException, InterruptedException {
     String prefix = FullPath.prefixOf(namespace);
     if (older.namespace(namespace).isEmpty()) {
-      return Optional.of(
-          "Its namespace has its own unseal keys, so only 'restore' can bring it back.");
+      return Optional.of(Reason.OWN_KEYS.note());
     }
     if (wanted.path().equals(prefix)) {
-      return Optional.of("This is a namespace. Type the paths of its engines or items.");
+      return Optional.of(Problem.IS_NAMESPACE.note());
     }
     if (!wanted.target().startsWith(prefix)) {
       throw new InvalidInputException("--to", "must be in the same namespace");
     }
-    for (Map.Entry<String, String> impossible : IMPOSSIBLE.entrySet()) {
+    for (Map.Entry<String, Note> impossible : IMPOSSIBLE.entrySet()) {
       if (wanted.asFolder().path().startsWith(prefix + impossible.getKey())) {
         return Optional.of(impossible.getValue());
       }
     }
     if (!namespace.equals(request.api().namespace()) && !cluster.hasNamespace(namespace)) {
-      return Optional.of("Vault doesn't have its namespace, or your token may not use it.");
+      return Optional.of(Problem.NAMESPACE_UNAVAILABLE.note());
     }
     return Optional.empty();
   }
@@ -180,10 +182,7 @@ final class Router {
     if (!cluster.hasEngineAt(engine) || !older.home(engine).isEmpty(engine.mount())) {
       return Optional.empty();
     }
-    return Optional.of(
-        new Route.Absent(
-            "%s is empty in this snapshot."
-                .formatted(Printable.line(request.show(engine.fullPath())))));
+    return Optional.of(new Route.Absent(List.of(Problem.EMPTY_IN_SNAPSHOT.note())));
   }
 
   private void requireOldPath(WantedPath wanted) throws ExplainedException {

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,20 +14,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 
 /** Finds the items that people mean if they don't type their paths as {@code diff} prints them. */
-record SimilarPaths(Engines older, UnaryOperator<String> show) {
+record SimilarPaths(Engines older) {
   private static final int MAX_SUGGESTED = 5;
 
   /** Rating all names takes long, and nobody reads more lists than these. */
@@ -88,7 +90,7 @@ record SimilarPaths(Engines older, UnaryOperator<String> show) {
   }
 
   /** Adds suggestions to the reasons why the snapshot lacks some paths. */
-  Map<WantedPath, String> suggest(Map<WantedPath, String> absent) throws IOException {
+  Map<WantedPath, List<Note>> suggest(Map<WantedPath, List<Note>> absent) throws IOException {
     List<String> paths =
         absent.keySet().stream().filter(path -> !path.isFolder()).map(WantedPath::path).toList();
     Map<String, Set<String>> byName = new HashMap<>();
@@ -98,7 +100,7 @@ record SimilarPaths(Engines older, UnaryOperator<String> show) {
     Map<String, NearestNames> lists = new HashMap<>();
     absent.keySet().stream()
         .limit(MAX_LISTS)
-        .forEach(path -> lists.put(path.path(), new NearestNames(show.apply(path.path()))));
+        .forEach(path -> lists.put(path.path(), new NearestNames(path.path())));
     Map<String, String> engines = new HashMap<>();
     lists
         .keySet()
@@ -107,29 +109,35 @@ record SimilarPaths(Engines older, UnaryOperator<String> show) {
     search(
         absent.isEmpty() ? List.of() : older.all(),
         (path, _) -> {
-          Optional.ofNullable(byName.get(nameOf(path)))
-              .ifPresent(found -> found.add(show.apply(path)));
+          Optional.ofNullable(byName.get(nameOf(path))).ifPresent(found -> found.add(path));
           if (parents.contains(path) || lists.containsKey(path)) {
             items.add(path);
           }
           engines.forEach((wanted, engine) -> {
             if (path.startsWith(engine)) {
-              Objects.requireNonNull(lists.get(wanted)).add(show.apply(path));
+              Objects.requireNonNull(lists.get(wanted)).add(path);
             }
           });
         });
-    Map<WantedPath, String> explained = new LinkedHashMap<>(absent);
-    explained.replaceAll((path, reason) ->
+    Map<WantedPath, List<Note>> explained = new LinkedHashMap<>(absent);
+    explained.replaceAll((path, reasons) ->
         explainAsPart(path.path(), items)
+            .map(List::of)
             .orElseGet(() -> {
-              String names =
-                  Optional.ofNullable(lists.get(path.path()))
-                      .filter(list -> !list.isEmpty() && !items.contains(path.path()))
-                      .map(list -> " The snapshot has: " + list.text())
-                      .orElse("");
-              return reason
-                  + names
-                  + namesakes(path.path(), byName.getOrDefault(nameOf(path.path()), Set.of()));
+              List<Note> notes = new ArrayList<>(reasons);
+              Optional.ofNullable(lists.get(path.path()))
+                  .filter(list -> !list.isEmpty() && !items.contains(path.path()))
+                  .ifPresent(list -> notes.add(list.asNote()));
+              List<FullPath> others =
+                  byName.getOrDefault(nameOf(path.path()), Set.of()).stream()
+                      .filter(other -> !other.equals(path.path()))
+                      .limit(MAX_SUGGESTED)
+                      .map(FullPath::new)
+                      .toList();
+              if (!others.isEmpty()) {
+                notes.add(Problem.SAME_NAME_ELSEWHERE.about(others));
+              }
+              return notes;
             }));
     return explained;
   }
@@ -137,24 +145,11 @@ record SimilarPaths(Engines older, UnaryOperator<String> show) {
   /**
    * The API has paths for single fields, such as a role's ID. In KV, such a path is another secret.
    */
-  private Optional<String> explainAsPart(String path, Set<String> items) {
+  private Optional<Note> explainAsPart(String path, Set<String> items) {
     return Optional.of(parentOf(path))
         .filter(items::contains)
         .filter(item -> !older.owning(item).orElseThrow().mount().type().matches("kv|generic"))
-        .map(item ->
-            "%s comes back only as a part of %s. Type that path."
-                .formatted(
-                    Printable.line(show.apply(path)), Printable.shellWord(show.apply(item))));
-  }
-
-  private String namesakes(String path, Set<String> found) {
-    String others =
-        found.stream()
-            .filter(other -> !other.equals(show.apply(path)))
-            .limit(MAX_SUGGESTED)
-            .map(Printable::shellWord)
-            .collect(Collectors.joining(" or "));
-    return others.isEmpty() ? "" : "\nDid you mean %s?".formatted(others);
+        .map(item -> Problem.PART_OF_ITEM.about(new FullPath(item)));
   }
 
   private void search(Collection<Engine> engines, Items receiver) throws IOException {

@@ -5,9 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Lease;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
@@ -20,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  */
 public record Consequences(
     Optional<ItemChanges> items,
-    AccessChanges access,
+    List<AccessRow> access,
     Rotations rotations,
     LeaseChanges leases,
     SecretIds secretIds,
@@ -38,7 +39,7 @@ public record Consequences(
     if (present.isEmpty()) {
       return new Consequences(
           Optional.empty(),
-          AccessChanges.NONE,
+          List.of(),
           Rotations.in(secrets, now),
           LeaseChanges.in(snapshot, now),
           secretIds,
@@ -62,4 +63,7 @@ public record Consequences(
   public List<Lease> ended() {
     return Stream.concat(leases.expiring().stream(), leases.forgotten().stream()).toList();
   }
+
+  /** A change of access, with what the restore does at its path. */
+  public record AccessRow(FullPath path, List<String> steps, AccessChange change) {}
 }

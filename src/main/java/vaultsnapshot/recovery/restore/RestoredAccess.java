@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.access.SecretId;
@@ -15,6 +15,7 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -36,7 +37,7 @@ final class RestoredAccess {
    *
    * @param diff from the snapshot to the present data
    */
-  static AccessChanges of(
+  static List<Consequences.AccessRow> of(
       OpenSnapshot snapshot, OpenSnapshot present, SnapshotDiff diff, List<SecretId> secretIds)
       throws IOException, InterruptedException {
     Engines old = new Engines(snapshot);
@@ -45,23 +46,28 @@ final class RestoredAccess {
         diff.items().stream()
             .sorted(Comparator.comparing((ChangedItem item) -> item.change().kind()).reversed())
             .toList();
-    AccessChanges access =
+    Map<FullPath, AccessChange> access =
         AccessChanges.of(
-            items.stream().map(item -> item.change().path()).toList(),
+            items.stream().map(item -> new FullPath(item.change().path())).toList(),
             List.of(old, now),
             namespace -> PolicyHolders.in(now, namespace),
-            secretIds,
-            UnaryOperator.identity());
+            secretIds);
     RestoredAccess restored = new RestoredAccess(old);
     Map<String, List<String>> steps = new HashMap<>();
     for (ChangedItem item : items) {
-      if (access.has(item.change().path())) {
+      if (access.containsKey(new FullPath(item.change().path()))) {
         steps
             .computeIfAbsent(item.change().path(), _ -> new ArrayList<>())
             .addAll(restored.describe(item));
       }
     }
-    return access.after(steps);
+    return access.entrySet().stream()
+        .map(each ->
+            new Consequences.AccessRow(
+                each.getKey(),
+                steps.getOrDefault(each.getKey().text(), List.of()),
+                each.getValue()))
+        .toList();
   }
 
   private List<String> describe(ChangedItem item) throws IOException {

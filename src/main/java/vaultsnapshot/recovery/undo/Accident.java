@@ -25,8 +25,8 @@ import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
 import vaultsnapshot.recovery.merge.MountedEngine;
-import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -197,7 +197,7 @@ public final class Accident {
       throws IOException, InterruptedException {
     ThreeStates states = with(cluster);
     return new UndoPlanner(older, cluster, states, choice, rest -> merge(states, cluster, rest))
-        .plan();
+        .plan(added(choice));
   }
 
   /**
@@ -252,7 +252,7 @@ public final class Accident {
   }
 
   /** Returns the paths of the chosen items that the accident has added, and that stay. */
-  public List<FullPath> added(Choice choice) {
+  private List<FullPath> added(Choice choice) {
     return changes.stream()
         .filter(item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
         .flatMap(item -> item.paths().stream().sorted().limit(1))

@@ -16,10 +16,10 @@ import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
-import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -77,7 +77,7 @@ final class LimitedVersions {
     this.conflicts =
         records.leftovers().stream()
             .filter(leftover ->
-                leftover.reason() == Reason.EDITED_AGAIN
+                leftover.reason() == Reason.EDITED_LATER
                     && leftover.details().stream().anyMatch(LIMITS::contains))
             .map(leftover -> leftover.item().id())
             .collect(Collectors.toSet());

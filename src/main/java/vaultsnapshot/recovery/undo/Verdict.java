@@ -1,11 +1,25 @@
 package vaultsnapshot.recovery.undo;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.Merge;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 
@@ -23,18 +37,51 @@ public record Verdict(Merge merge, SnapshotDiff since) {
     return new Verdict(merge, accident.changesUntil(afterwards.snapshot()));
   }
 
-  /** Returns all items that were added since the first snapshot. */
-  public List<Change> added() {
-    return since.changes().stream().filter(change -> change.kind() == Change.Kind.ADDED).toList();
+  /**
+   * Returns the result of the run.
+   *
+   * @param failures the writes that failed, or whose items don't work
+   */
+  public RunResult resultOf(Plan plan, List<Skip> failures, List<Note> notices) {
+    List<Skip> remaining = new ArrayList<>(failures);
+    merge.leftovers().forEach(leftover -> remaining.add(leftover.asSkip()));
+    Set<FullPath> wanted =
+        merge.wanted().stream().map(write -> write.item().path()).collect(Collectors.toSet());
+    // The merge still wants what the plan has refused, and only the plan knows why.
+    plan.failures().stream().filter(skip -> wanted.contains(skip.path())).forEach(remaining::add);
+    Set<FullPath> failed =
+        remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
+    wanted.stream()
+        .filter(path -> !failed.contains(path))
+        .forEach(path ->
+            remaining.add(new Skip(path, Skip.Category.FAILED, Problem.STILL_DIFFERS.note())));
+    return RunResult.of(
+        plan.changes().stream().map(PlannedChange::path).toList(),
+        remaining,
+        Stream.concat(whatStays().stream(), notices.stream()).toList());
   }
 
-  /** Returns all items whose credentials were changed since the first snapshot. */
-  public List<Change> newCredentials() {
-    return since.changes().stream()
-        .filter(change -> !change.createdAgain())
-        .filter(change ->
-            change.isOnlyOfCredentials()
-                || change.fields().stream().anyMatch(FieldChange::credential))
+  /** Returns what an attacker could still use. */
+  private List<Note> whatStays() {
+    List<Note> notices = new ArrayList<>();
+    notices.add(Notice.ADDED_SINCE.about(pathsOf(change -> change.kind() == Change.Kind.ADDED)));
+    notices.add(
+        Notice.CREDENTIALS_CHANGED_SINCE.about(
+            pathsOf(change ->
+                !change.createdAgain()
+                    && (change.isOnlyOfCredentials()
+                        || change.fields().stream().anyMatch(FieldChange::credential)))));
+    notices.removeIf(notice -> notice.paths().isEmpty());
+    if (since.newSecretIds() + since.newTokens() > 0) {
+      notices.add(Notice.ISSUED_SINCE.note(since.newSecretIds(), since.newTokens()));
+    }
+    return notices;
+  }
+
+  private List<FullPath> pathsOf(Predicate<Change> matches) {
+    return since.items().stream()
+        .filter(item -> matches.test(item.change()))
+        .map(item -> new FullPath(Collections.min(item.paths())))
         .toList();
   }
 }

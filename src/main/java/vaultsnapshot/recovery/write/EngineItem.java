@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -20,6 +22,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.write.compare.Difference;
 
 /**
  * One item of an engine in a snapshot, for a choice that wants only a part of a deleted engine.
@@ -51,6 +54,28 @@ public record EngineItem(ItemRef item, Set<String> keys, boolean isEnginesOwn) {
                     || item.source().name().startsWith("config")
                     || item.source().type().form() == RecordType.Form.UNKNOWN))
         .toList();
+  }
+
+  /**
+   * Describes a mount that is recovered as a whole. For an auth method, it lists who can log in
+   * again.
+   */
+  public static Difference describeMount(Engines snapshot, Engine engine, List<EngineItem> leftOut)
+      throws IOException {
+    List<Note> notes = new ArrayList<>(List.of(SideEffect.WHOLE_MOUNT.note(engine.mount().type())));
+    if (!leftOut.isEmpty()) {
+      notes.add(SideEffect.WITHOUT_ITEMS.note(leftOut.size()));
+    }
+    if (engine.mount().isLogin()) {
+      Set<EngineItem> excluded = Set.copyOf(leftOut);
+      notes.addAll(
+          SideEffect.WITH_ITEMS.ifAny(
+              allOf(snapshot, engine).stream()
+                  .filter(each -> !each.isEnginesOwn() && !excluded.contains(each))
+                  .map(each -> each.item().path().text().substring(engine.fullPath().length()))
+                  .toList()));
+    }
+    return Difference.of(Difference.State.MISSING, notes);
   }
 
   private static List<EngineItem> secretsOf(OpenSnapshot snapshot, RecordNames names, KvMount mount)

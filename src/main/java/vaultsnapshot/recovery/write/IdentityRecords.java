@@ -23,7 +23,6 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  */
 public final class IdentityRecords {
   private final Engines older;
-  private final String namespace;
 
   /** The folders of the engines whose identities are written in the pause. */
   private final Set<String> paused = new HashSet<>();
@@ -33,13 +32,9 @@ public final class IdentityRecords {
 
   private final Map<String, byte[]> presentTotpKeys;
 
-  /**
-   * @param namespace the one in which the user types paths
-   */
-  public IdentityRecords(Engines older, Engines fresh, List<Wanted> all, String namespace)
-      throws IOException {
+  public IdentityRecords(Engines older, Engines fresh, List<Wanted> all) throws IOException {
     this.older = older;
-    this.namespace = namespace;
+
     Set<String> totpKeys = new HashSet<>();
     for (Wanted write : all) {
       if (write instanceof Wanted.EntityOrGroup identity && needsPause(identity)) {
@@ -66,14 +61,14 @@ public final class IdentityRecords {
     if (!paused.contains(write.engine().folder())) {
       return PauseContent.NOTHING;
     }
-    String shown = write.item().path().typedIn(namespace);
+    String path = write.item().path().text();
     String system = older.system(write.namespace()).uuid();
     List<RecordChange> keys =
         totpKeysOf(write).stream()
             .filter(oldTotpKeys::containsKey)
             .map(key ->
                 new RecordChange(
-                    shown,
+                    path,
                     system,
                     key,
                     Optional.ofNullable(presentTotpKeys.get(key)),
@@ -82,13 +77,13 @@ public final class IdentityRecords {
 
     return PauseContent.of(
         new MergedItem(
-            shown,
+            path,
             write.engine().engine(),
             "",
             Optional.empty(),
             false,
             keys,
-            List.of(write.asChange(shown))),
+            List.of(write.asChange(path))),
         List.of());
   }
 

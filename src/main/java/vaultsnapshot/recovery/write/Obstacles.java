@@ -3,14 +3,16 @@ package vaultsnapshot.recovery.write;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.write.pause.LibraryAccounts;
 import vaultsnapshot.recovery.write.pause.PauseContent;
@@ -22,52 +24,43 @@ import vaultsnapshot.recovery.write.pause.RestoredMount;
  * be worse than none.
  */
 public final class Obstacles {
+  private static final FullPath OWN_TOKEN = new FullPath("auth/token/lookup-self");
+
   private Obstacles() {}
 
   /**
-   * Returns what to do about each, by its path or subject.
-   *
-   * @param namespace the one in which the user types paths
    * @param isReplaced whether the run changes the item at a complete path
    */
-  public static Map<String, String> find(
-      PresentCluster cluster,
-      PauseContent pause,
-      String namespace,
-      OwnToken token,
-      Predicate<String> isReplaced)
+  public static List<Skip> find(
+      PresentCluster cluster, PauseContent pause, OwnToken token, Predicate<String> isReplaced)
       throws IOException, InterruptedException {
-    Map<String, String> obstacles = new TreeMap<>();
+    List<Skip> obstacles = new ArrayList<>();
+    BiConsumer<FullPath, Note> add =
+        (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
     for (Engine engine : pause.engines()) {
-      List<String> reasons =
-          new ArrayList<>(
-              MountConflicts.find(cluster.engines(), engine, pause.movedAside().keySet())
-                  .obstacles());
+      // These are the errors with which merging the snapshots would fail.
+      MountConflicts.find(cluster.engines(), engine, pause.movedAside().keySet())
+          .obstacles()
+          .forEach(error -> add.accept(engine.path(), Problem.ERROR.note(error)));
       RestoredMount.findMissingPlugin(cluster.target().plugins(), engine.mount())
-          .ifPresent(reasons::add);
-      if (!reasons.isEmpty()) {
-        obstacles.put(engine.path().typedIn(namespace), String.join("\n", reasons));
-      }
+          .ifPresent(reason -> add.accept(engine.path(), reason));
     }
     new LibraryAccounts(pause, cluster.engines())
         .conflicts()
         .forEach((library, other) ->
-            obstacles.put(
-                library,
-                "%s now manages one of this library's accounts. Remove the account there, or exclude this library."
-                    .formatted(other.typedIn(namespace))));
+            add.accept(new FullPath(library), Problem.LIBRARY_ACCOUNT_TAKEN.about(other)));
     (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, token, isReplaced))
-        .ifPresent(problem -> obstacles.put("Your token", problem));
+        .forEach(reason -> add.accept(OWN_TOKEN, reason));
     return obstacles;
   }
 
-  private static Optional<String> findDanger(
+  private static List<Note> findDanger(
       PresentCluster cluster, OwnToken token, Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     try {
       ClientPause.checkToken(cluster.session(), cluster.limits());
     } catch (ExplainedException unfit) {
-      return Optional.of(Failures.message(unfit));
+      return List.of(Problem.ERROR.note(Failures.message(unfit)));
     }
     return token.findDanger(policy -> isReplaced.test("sys/policies/acl/" + policy));
   }

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -22,8 +24,6 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
 
 /** Finds out whether a plan could take from the command's own token what it needs to go on. */
 public final class OwnToken {
-  private static final String ADVICE =
-      " Then the command might not be able to finish. Use a root token, or create one without an entity and with a policy that this run doesn't change: vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
 
   private final JsonObject token;
   private final Engines present;
@@ -46,7 +46,7 @@ public final class OwnToken {
   }
 
   /** Returns why the token would stop working in the middle of the run. */
-  Optional<String> findRevocation() throws IOException {
+  List<Note> findRevocation() throws IOException {
     return explain(revocations());
   }
 
@@ -56,8 +56,8 @@ public final class OwnToken {
    *
    * @param isReplaced whether the run changes the policy with this name
    */
-  Optional<String> findDanger(Predicate<String> isReplaced) throws IOException {
-    List<String> dangers = new ArrayList<>(revocations());
+  List<Note> findDanger(Predicate<String> isReplaced) throws IOException {
+    List<Note> dangers = new ArrayList<>(revocations());
     Set<String> policies = new TreeSet<>(Json.texts(token, "policies"));
     if (policies.contains("root") || !dangers.isEmpty()) {
       return explain(dangers);
@@ -77,17 +77,17 @@ public final class OwnToken {
     }
     policies.stream()
         .filter(isReplaced)
-        .forEach(policy -> dangers.add("change its policy " + policy));
+        .forEach(policy -> dangers.add(Problem.TOKEN_POLICY_CHANGES.note(policy)));
     return explain(dangers);
   }
 
-  private List<String> revocations() throws IOException {
-    List<String> dangers = new ArrayList<>();
+  private List<Note> revocations() throws IOException {
+    List<Note> dangers = new ArrayList<>();
     for (IdentityChange change : changes) {
       if (change.id().equals(entityId())
           && change.after().filter(entity -> !entity.isDisabled()).isEmpty()) {
         dangers.add(
-            "remove or disable its entity " + change.before().map(Identity::name).orElse(""));
+            Problem.TOKEN_LOSES_ENTITY.note(change.before().map(Identity::name).orElse("")));
       }
     }
     if (present.all().stream().filter(engine -> engine.mount().isLogin()).anyMatch(losesTokens)) {
@@ -95,8 +95,7 @@ public final class OwnToken {
         present
             .owning(login)
             .filter(losesTokens)
-            .ifPresent(
-                method -> dangers.add("move or replace its login method " + method.fullPath()));
+            .ifPresent(method -> dangers.add(Problem.TOKEN_LOSES_MOUNT.about(method.path())));
       }
     }
     return dangers;
@@ -141,37 +140,32 @@ public final class OwnToken {
     return Json.text(token, "entity_id").orElse("");
   }
 
-  private static Optional<String> explain(List<String> dangers) {
+  private static List<Note> explain(List<Note> dangers) {
     return dangers.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            Printable.line(
-                "For your own token, this run would "
-                    + String.join(", and ", dangers)
-                    + "."
-                    + ADVICE));
+        ? List.of()
+        : Stream.concat(dangers.stream(), Stream.of(Problem.NEEDS_OTHER_TOKEN.note())).toList();
   }
 
-  private static List<String> changesOfEntity(
+  private static List<Note> changesOfEntity(
       Identity entity, IdentityStore before, IdentityStore after, Map<String, JsonObject> texts) {
 
     Identity changed = after.get(entity.id()).orElseThrow();
     // Templates in policies can use each of its fields.
     if (!changed.compareWithLater(entity).settings().isEmpty()) {
-      return List.of("change its entity " + entity.name());
+      return List.of(Problem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }
     Set<String> policiesNow = before.policiesOf(entity);
     Set<String> policiesLater = after.policiesOf(changed);
-    List<String> dangers = new ArrayList<>();
+    List<Note> dangers = new ArrayList<>();
     for (String policy : policiesNow) {
       if (!policiesLater.contains(policy)) {
-        dangers.add("take away the policy %s, which it has through a group".formatted(policy));
+        dangers.add(Problem.TOKEN_LOSES_POLICY.note(policy));
       }
     }
     for (String policy : policiesLater) {
       if (!policiesNow.contains(policy)
           && texts.getOrDefault(policy, Json.of()).toString().contains("deny")) {
-        dangers.add("give it the policy %s, which denies something".formatted(policy));
+        dangers.add(Problem.TOKEN_GAINS_DENIAL.note(policy));
       }
     }
     return dangers;

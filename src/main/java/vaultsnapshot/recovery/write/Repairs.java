@@ -16,6 +16,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
@@ -26,6 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
+import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.pause.LibraryCheckIn;
 import vaultsnapshot.recovery.write.pause.RestoredMount;
 
@@ -84,6 +86,17 @@ public final class Repairs {
       }
     }
     return repairs;
+  }
+
+  /** Returns what a plan says about a repair. */
+  public static Difference describe(Wanted.Repair repair) {
+    SideEffect effect =
+        switch (repair) {
+          case Wanted.RevocationList _ -> SideEffect.REBUILDS_CRL;
+          case Wanted.NewPassword _ -> SideEffect.ROTATES_PASSWORD;
+          case Wanted.CheckIn _ -> SideEffect.CHECKS_IN_ACCOUNTS;
+        };
+    return Difference.of(Difference.State.DIFFERENT, List.of(effect.note()));
   }
 
   /** Makes one request. Returns what failed, and how to fix it. */

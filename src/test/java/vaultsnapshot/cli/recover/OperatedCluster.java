@@ -146,7 +146,7 @@ final class OperatedCluster implements AutoCloseable {
 
   /** Runs the first command that an output shows for reading or recovering something. */
   Result follow(String output) {
-    Matcher command = Pattern.compile("run: vault-snapshot ((?:recover|kv) .*)").matcher(output);
+    Matcher command = Pattern.compile("run:\\s+vault-snapshot ((?:recover|kv) .*)").matcher(output);
     assertThat(command.find()).as(output).isTrue();
     return run(new TestCommandLine(variables), List.of("yes"), command.group(1).split(" "));
   }
@@ -239,9 +239,11 @@ final class OperatedCluster implements AutoCloseable {
   Result run(TestCommandLine cli, List<String> answers, String... arguments) {
     int exitCode = cli.run(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
     BACKUP
-        .matcher(cli.out())
+        .matcher(cli.out() + cli.err())
         .results()
-        .forEach(backup -> Path.of(backup.group(1)).toFile().delete());
+        .flatMap(
+            backup -> Stream.of(backup.group(1), backup.group(1).replaceFirst("snap$", "json")))
+        .forEach(file -> Path.of(file).toFile().delete());
     return new Result(exitCode, cli.out(), cli.err());
   }
 

@@ -22,13 +22,13 @@ final class AliasMergeTest {
           entity A ann x=ann   | entity A ann x=ann   | entity A ann         | ''
           entity A ann x=ann   | entity A ann x=bob   | =                    | A ann x=ann
           entity A ann x=ann   | entity A ann x=bob   | entity A ann x=ann   | ''
-          entity A ann x=ann   | entity A ann x=bob   | entity A ann x=cy    | EDITED_AGAIN entity/ann (aliases)
-          entity A ann x=ann   | entity A ann x=bob   | entity A ann         | EDITED_AGAIN entity/ann (aliases)
+          entity A ann x=ann   | entity A ann x=bob   | entity A ann x=cy    | EDITED_LATER entity/ann (aliases)
+          entity A ann x=ann   | entity A ann x=bob   | entity A ann         | EDITED_LATER entity/ann (aliases)
           entity A ann x=ann#1 | entity A ann x=ann#2 | =                    | A ann x=ann#1
           group G g x=devs     | ''                   | =                    | G g x=devs
           # The accident has created the alias again.
           entity A ann x=ann   | entity A ann y=ann   | =                    | A ann x=ann
-          entity A ann x=ann   | entity A ann y=ann   | entity A ann         | EDITED_AGAIN entity/ann (aliases)
+          entity A ann x=ann   | entity A ann y=ann   | entity A ann         | EDITED_LATER entity/ann (aliases)
           entity A ann x=ann   | entity A ann y=bob   | entity A ann         | A ann x=ann
           # The alias was repaired by hand.
           entity A ann x=ann   | entity A ann         | entity A ann y=ann   | ''
@@ -46,7 +46,7 @@ final class AliasMergeTest {
           # from       | to                               | now                | options                            | result
           entity A ann | entity A ann x=ann               | =                  | ''                                 | A ann
           entity A ann | entity A ann x=ann               | entity A ann       | ''                                 | ''
-          entity A ann | entity A ann x=ann               | entity A ann x=bob | ''                                 | EDITED_AGAIN entity/ann (aliases)
+          entity A ann | entity A ann x=ann               | entity A ann x=bob | ''                                 | EDITED_LATER entity/ann (aliases)
           entity A ann | entity A ann x=ann               | =                  | path:group/                        | ''
           entity A ann | entity A ann x=ann               | =                  | exclude:auth/approle               | LINK_LEFT_OUT entity/ann (auth/approle/)
           entity A ann | entity A ann; entity B bob x=bob | =                  | ''                                 | ''

@@ -45,7 +45,7 @@ final class EngineMergeTest {
           engine A a/              | engine A b/                           | =                | move b/ to a/
           engine A a/              | engine A b/                           | engine A a/      | ''
           engine A a/              | engine A a/                           | engine A b/      | ''
-          engine A a/              | engine A b/                           | engine A c/      | EDITED_AGAIN a/ (path)
+          engine A a/              | engine A b/                           | engine A c/      | EDITED_LATER a/ (path)
           engine A a/              | engine A b/                           | ''               | DELETED_LATER a/
           # An interrupted run has left the engine at the path where it waits.
           engine A a/              | engine A b/                           | engine A a-undo/ | move a-undo/ to a/

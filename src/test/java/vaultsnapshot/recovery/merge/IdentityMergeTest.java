@@ -22,9 +22,9 @@ final class IdentityMergeTest {
           entity A ann +a | entity A ann +b        | entity A ann +a        | ''
           entity A ann +a | entity A ann +b        | ''                     | DELETED_LATER entity/ann
           entity A ann +a | entity A ann +a        | ''                     | ''
-          entity A ann #1 | entity A ann #2 +admin | entity A ann #3 +admin | A ann #3; EDITED_AGAIN entity/ann (metadata)
+          entity A ann #1 | entity A ann #2 +admin | entity A ann #3 +admin | A ann #3; EDITED_LATER entity/ann (metadata)
           entity A ann    | entity A bob disabled  | =                      | A ann
-          entity A ann    | entity A ann disabled  | entity A bob disabled  | EDITED_AGAIN entity/ann (disabled)
+          entity A ann    | entity A ann disabled  | entity A bob disabled  | EDITED_LATER entity/ann (disabled)
           group G g +a #1 | group G h +b #2        | =                      | G g +a #1
           """)
   void settingsAreMergedFieldByField(String from, String to, String now, String result) {

@@ -17,7 +17,7 @@ final class QuotaMergeTest {
           # from                        | to                     | now         | result
           quota q - 1                   | quota q - 2            | =           | write quota/q rate=1
           quota q - 1                   | quota q - 1            | quota q - 2 | ''
-          quota q - 1                   | quota q - 2            | quota q - 3 | EDITED_AGAIN quota/q (rate)
+          quota q - 1                   | quota q - 2            | quota q - 3 | EDITED_LATER quota/q (rate)
           quota q - 1                   | quota q - 2            | ''          | DELETED_LATER quota/q
           quota q - 1                   | ''                     | =           | write quota/q rate=1
           quota q - 1                   | ''                     | quota q - 1 | ''

@@ -24,7 +24,7 @@ final class SecretMergeTest {
           secret A s 1 version:1      | secret A s 2 version:2 destroyed:1 | =                    | write a/s 1
           secret A s 1                | secret A s 1                | ''                          | ''
           secret A s 1                | secret A s 2                | secret A s 1                | ''
-          secret A s 1                | secret A s 2                | secret A s 3                | EDITED_AGAIN a/s (value)
+          secret A s 1                | secret A s 2                | secret A s 3                | EDITED_LATER a/s (value)
           secret A s 1                | secret A s 2                | ''                          | DELETED_LATER a/s
           secret A s 1 version:1      | secret A s 1 version:2      | =                           | ''
           secret A s 1 version:1      | secret A s - version:1 ends | =                           | write a/s 1

@@ -17,7 +17,7 @@ final class SettingsMergeTest {
           # from                                       | to                            | now                           | options | result
           engine A a/ description=a                    | engine A a/ description=b     | =                             | ''      | set sys/mounts/a/tune description=a
           engine A a/ description=a                    | engine A a/ description=a     | ''                            | ''      | ''
-          engine A a/ description=a                    | engine A a/ description=b     | engine A a/ description=c     | ''      | EDITED_AGAIN sys/mounts/a/tune (description)
+          engine A a/ description=a                    | engine A a/ description=b     | engine A a/ description=c     | ''      | EDITED_LATER sys/mounts/a/tune (description)
           engine A a/ description=a                    | engine A a/ description=b     | ''                            | ''      | ENGINE_DISABLED sys/mounts/a/tune (a/)
           engine A a/ description=a                    | engine A a/ description=b     | =                             | path:a/ | set sys/mounts/a/tune description=a
           engine A a/ description=a                    | engine A a/ description=b     | =                             | path:b/ | ''
@@ -38,7 +38,7 @@ final class SettingsMergeTest {
           # from        | to                            | now           | options | result
           kv-config A 1 | kv-config A 2                 | =             | ''      | set a/config max_versions=1
           kv-config A 1 | kv-config A 2                 | =             | path:b/ | ''
-          kv-config A 1 | kv-config A 2                 | kv-config A 3 | ''      | EDITED_AGAIN a/config (max_versions)
+          kv-config A 1 | kv-config A 2                 | kv-config A 3 | ''      | EDITED_LATER a/config (max_versions)
           ''            | kv-config A 2                 | =             | ''      | set a/config max_versions=
           ''            | kv-config A 0                 | kv-config A 3 | ''      | ''
           ''            | autopilot max_trailing_logs=5 | =             | ''      | set sys/storage/raft/autopilot/configuration max_trailing_logs=1000

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -12,13 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.ParallelCalls;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.access.AccessChanges;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.online.OnlinePlan;
 import vaultsnapshot.recovery.recover.plan.Decision.Action;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -26,6 +30,7 @@ import vaultsnapshot.recovery.recover.plan.ItemSource;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -47,11 +52,12 @@ final class RecoveryTest {
 
     RecoveryPlan plan = plan("kv/a/", false);
 
-    assertThat(plan.items(Action.ADD)).containsOnlyKeys("kv/a/3");
-    assertThat(plan.items(Action.KEEP)).containsOnlyKeys("kv/a/2");
-    assertThat(plan.same()).isEqualTo(1);
+    assertThat(paths(plan, Action.ADD)).containsExactly("kv/a/3");
+    assertThat(paths(plan, Action.KEEP)).containsExactly("kv/a/2");
+    assertThat(plan.findings().same()).isEqualTo(1);
     assertThat(live).as("a plan changes nothing").hasSize(2);
-    assertThat(run(plan)).isEqualTo(new RecoveryResult(1, Map.of(), Map.of(), Map.of(), false));
+    assertThat(run(plan))
+        .isEqualTo(RunResult.of(List.of(new FullPath("kv/a/3")), List.of(), List.of()));
     assertThat(live).isEqualTo(Map.of("kv/a/1", "old", "kv/a/2", "new", "kv/a/3", "old"));
   }
 
@@ -62,8 +68,8 @@ final class RecoveryTest {
 
     RecoveryPlan plan = plan("kv/", true);
 
-    assertThat(plan.items(Action.REPLACE)).hasSize(300);
-    assertThat(run(plan).recovered()).isEqualTo(300);
+    assertThat(paths(plan, Action.REPLACE)).hasSize(300);
+    assertThat(run(plan).written()).hasSize(300);
     assertThat(progress).contains(300);
   }
 
@@ -85,7 +91,7 @@ final class RecoveryTest {
     RecoveryPlan plan = plan("kv/a", false);
 
     assertThat(plan.writes()).isEmpty();
-    assertThat(plan.refusals().get("kv/a")).contains("add --overwrite");
+    assertThat(plan.needsOverwrite()).isTrue();
     run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
   }
@@ -96,14 +102,16 @@ final class RecoveryTest {
       snapshot.put("kv/" + name, name);
     }
 
-    RecoveryResult result = run(plan("kv/", false));
+    RecoveryPlan plan = plan("kv/", false);
+    RunResult result = run(plan);
+
+    assertThat(paths(plan, Action.REFUSE)).containsExactly("kv/unreadable");
 
     assertThat(live).containsOnlyKeys("kv/fine");
-    assertThat(result.recovered()).isEqualTo(1);
-    assertThat(result.failures())
+    assertThat(result.written()).hasSize(1);
+    assertThat(failures(result))
         .isEqualTo(
             Map.of(
-                "kv/unreadable", "Can't be read.",
                 "kv/denied", "Permission denied.",
                 "kv/ignored", "Vault accepted it, but it still differs: it is missing"));
   }
@@ -115,10 +123,10 @@ final class RecoveryTest {
     RecoveryPlan plan = plan("kv/", true);
     live.putAll(Map.of("kv/a", "newer", "kv/b", "newer", "kv/same", "newer"));
 
-    RecoveryResult result = run(plan);
+    RunResult result = run(plan);
 
     assertThat(live.values()).containsOnly("newer");
-    assertThat(result.failures()).containsOnlyKeys("kv/a", "kv/b");
+    assertThat(failures(result)).containsOnlyKeys("kv/a", "kv/b");
   }
 
   /** Otherwise, each of thousands of requests would wait for its time limit. */
@@ -129,19 +137,21 @@ final class RecoveryTest {
     RecoveryPlan plan = plan("kv/", false);
     vault.seal(0);
 
-    RecoveryResult result = run(plan);
+    RunResult result = run(plan);
 
-    assertThat(result.recovered()).isZero();
-    assertThat(result.failures()).hasSize(1_001).containsKey("kv/hanging");
+    assertThat(result.written()).isEmpty();
+    assertThat(failures(result)).hasSize(1_001).containsKey("kv/hanging");
     assertThat(progress).hasSizeLessThan(100);
   }
 
   @Test
-  void interruptionIsAResult() throws Exception {
+  void interruptionSaysHowMuchWasWritten() throws Exception {
     snapshot.put("kv/hanging", "old");
     RecoveryPlan plan = plan("kv/", false);
     Thread.currentThread().interrupt();
-    assertThat(run(plan).interrupted()).isTrue();
+    assertThatThrownBy(() -> run(plan))
+        .isInstanceOf(InterruptedException.class)
+        .hasMessageContaining("0 of 1");
   }
 
   private RecoveryPlan plan(String path, boolean overwrite, String... excluded)
@@ -157,33 +167,21 @@ final class RecoveryTest {
             overwrite ? Set.of(RecoveryRequest.Permission.OVERWRITE) : Set.of());
     ItemSource source =
         new ItemSource(ItemSource.Turn.ENGINES, action -> readItems(selection, action));
-    Findings findings = new Findings(request, () -> {});
+    Findings findings = new Findings(request, Set.of(), () -> {});
     source
         .reader()
         .forEach((item, compare) -> findings.compare(item, compare, selection.names(item)));
     return new RecoveryPlan(
         request,
-        new TreeMap<>(findings.decisions()),
-        findings.same(),
-        Set.of(),
-        false,
-        AccessChanges.NONE,
-        new OnlinePlan(
-            List.of(),
-            List.of(),
-            List.of(),
-            Map.of(),
-            List.of(),
-            List.of(),
-            List.of(source),
-            List.of()),
+        Plan.of(List.of(), List.of(), List.of(), 0),
+        findings,
+        new OnlinePlan(List.of(), List.of(), List.of(source), List.of()),
         PauseContent.NOTHING,
         List.of(),
-        Map.of(),
-        Map.of());
+        List.of());
   }
 
-  private RecoveryResult run(RecoveryPlan plan) throws IOException {
+  private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
     return new Recovery(plan, vault.time()).run(progress::add);
   }
 
@@ -215,7 +213,7 @@ final class RecoveryTest {
     }
     return present.equals(value)
         ? Difference.SAME
-        : Difference.of(State.LOSES_VALUE, List.of("change the value")).seeing(present);
+        : Difference.of(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note())).seeing(present);
   }
 
   private void write(String target, String value) throws IOException, InterruptedException {
@@ -231,5 +229,19 @@ final class RecoveryTest {
     if (!target.contains("ignored")) {
       live.put(target, value);
     }
+  }
+
+  private static List<String> paths(RecoveryPlan plan, Action action) {
+    return plan.findings().decisions().entrySet().stream()
+        .filter(each -> each.getValue().action() == action)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static Map<String, String> failures(RunResult result) {
+    return result.remaining().stream()
+        .collect(
+            Collectors.toMap(
+                skip -> skip.path().text(), skip -> skip.reasons().getFirst().values().getFirst()));
   }
 }

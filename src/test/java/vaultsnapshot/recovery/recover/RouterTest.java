@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.Selection;
@@ -64,7 +65,7 @@ ssh/roles/user            |                   | records
 ssh/roles/user            | --to              | error: Omit --to
 ssh/                      |                   | records
 ssh/                      | --whole           | whole engine
-empty/                    |                   | absent: is empty
+empty/                    |                   | absent: EMPTY_IN_SNAPSHOT
 auth/approle/role/web     |                   | records
 auth/approle/             |                   | whole engine
 auth/approle/             | --exclude         | whole engine
@@ -74,10 +75,10 @@ identity/oidc/key/default |                   | records
 identity/                 | --whole           | error: Only 'restore'
 sys/policy/web            |                   | API
 sys/policies/             |                   | API, in a pause RECORDS
-sys/audit/file            |                   | refused: enable it yourself
-sys/audit                 |                   | refused: enable it yourself
-sys/namespaces/team        |                   | refused: Only 'restore'
-typo/app/db               |                   | absent: isn't in this snapshot
+sys/audit/file            |                   | refused: AUDIT_DEVICE
+sys/audit                 |                   | refused: AUDIT_DEVICE
+sys/namespaces/team        |                   | refused: NAMESPACE_DELETED
+typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
 """)
   void pathHasOneRoute(String path, @Nullable String options, String expected) throws Exception {
     String route = routeOf(path, Objects.requireNonNullElse(options, ""));
@@ -119,8 +120,8 @@ typo/app/db               |                   | absent: isn't in this snapshot
               + (records ? "RECORDS" : "");
       case Route.Records _ -> "records";
       case Route.WholeEngine _ -> "whole engine";
-      case Route.Refused(String reason) -> "refused: " + reason;
-      case Route.Absent(String reason) -> "absent: " + reason;
+      case Route.Refused(Note reason) -> "refused: " + reason;
+      case Route.Absent(List<Note> reason) -> "absent: " + reason;
     };
   }
 

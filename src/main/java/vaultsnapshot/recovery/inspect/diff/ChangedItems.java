@@ -94,6 +94,17 @@ final class ChangedItems {
           .collect(Collectors.toSet());
     }
 
+    Optional<ChangedItem.PolicyTexts> policy() {
+      return any()
+          .type()
+          .fields()
+          .document()
+          .map(field ->
+              new ChangedItem.PolicyTexts(
+                  old.flatMap(part -> Json.text(part.fields(), field)).orElse(""),
+                  now.flatMap(part -> Json.text(part.fields(), field)).orElse("")));
+    }
+
     boolean isUpgraded() {
       return old.isPresent() && now.isPresent() && KvUpgrades.isUpgrade(old.get(), now.get());
     }
@@ -182,7 +193,8 @@ final class ChangedItems {
       if (change.isPresent() && isIn(scope, item, change.get())) {
         Set<String> ids = item.all().map(ItemPart::id).collect(Collectors.toSet());
 
-        receiver.accept(new ChangedItem(change.get(), item.any().source(), ids, item.paths()));
+        receiver.accept(
+            new ChangedItem(change.get(), item.any().source(), ids, item.paths(), item.policy()));
       } else if (change.isPresent()) {
         outside++;
       }

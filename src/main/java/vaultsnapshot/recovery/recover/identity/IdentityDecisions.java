@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.Leftover;
-import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
@@ -25,11 +28,6 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /** Turns the merge of entities and groups into the lines of a plan. */
 final class IdentityDecisions {
-  private static final String NEW_ID =
-      "it gets a new ID, so MFA enforcements, OIDC assignments and policies that name the old one no longer apply to it";
-
-  private static final String BY_NAME =
-      "%s is known only by its name, because the snapshot comes from another cluster";
 
   private final RecoveryRequest request;
   private final IdentityRemarks remarks;
@@ -85,9 +83,7 @@ final class IdentityDecisions {
         boolean replaces = request.overwrite() && (exists || outcome.replacesNamesakeOf(original));
         difference = describe(original, own, outcome, replaces ? State.LOSES_VALUE : State.MISSING);
       } else if (kept.merged().resultOf(original).isEmpty() && !path.endsWith(original.path())) {
-        difference =
-            Difference.because(
-                "Its entity is missing. Recover that, which brings this alias along.");
+        difference = Difference.because(Problem.ENTITY_MISSING.note());
       } else {
         difference =
             describe(
@@ -107,9 +103,8 @@ final class IdentityDecisions {
       if (remarks.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path =
             write.item().path().text()
-                + (wanted.containsKey(write.item().path().text()) ? " (the present one)" : "");
-        findings.add(
-            path, Difference.of(State.LOSES_VALUE, remarks.of(write)), false, referencesOf(others));
+                + (wanted.containsKey(write.item().path().text()) ? Findings.TWIN : "");
+        findings.add(path, remarks.of(write), false, referencesOf(others));
         paths.add(path);
       }
     }
@@ -122,24 +117,31 @@ final class IdentityDecisions {
   private Difference describe(
       Identity original, List<Wanted.EntityOrGroup> writes, Outcome merge, State state) {
     boolean keepsIds = merge.reach().givesOldIds();
-    List<String> steps = new ArrayList<>();
+    Difference difference = Difference.SAME;
     for (Wanted.EntityOrGroup write : writes) {
       if (write.expected().isEmpty()) {
-        steps.add(keepsIds ? "with its old ID" : NEW_ID);
+        difference =
+            difference.plus(
+                state, List.of((keepsIds ? SideEffect.ORIGINAL_ID : SideEffect.NEW_ID).note()));
       }
-      steps.addAll(
-          keepsIds || write.wanted().isPresent()
-              ? remarks.of(write)
-              : List.of(
-                  "take its alias back from %s, which a login has created"
-                      .formatted(write.expected().orElseThrow().name())));
+      Difference part = remarks.of(write);
+      difference =
+          difference
+              .changing(state, part.fields())
+              .plus(
+                  state,
+                  keepsIds || write.wanted().isPresent()
+                      ? part.remarks()
+                      : List.of(SideEffect.TAKES_ALIAS.note(write.expected().orElseThrow().name())))
+              .seeing(part.seen());
     }
-    merge
-        .merged()
-        .resultOf(original)
-        .flatMap(result -> joinedGroups(result, merge))
-        .ifPresent(steps::add);
-    Difference difference = Difference.ofChanges(state, steps);
+    List<Note> joined =
+        merge
+            .merged()
+            .resultOf(original)
+            .map(result -> joinedGroups(result, merge))
+            .orElse(List.of());
+    difference = difference.plus(state, joined).seeing(joined);
     if (merge.replacesNamesakeOf(original)) {
       return difference.createdAgain();
     }
@@ -149,37 +151,36 @@ final class IdentityDecisions {
   }
 
   /** Names the groups that store a membership with it only afterwards. */
-  private static Optional<String> joinedGroups(Identity identity, Outcome merge) {
+  private static List<Note> joinedGroups(Identity identity, Outcome merge) {
     Set<String> before =
         merge.before().get(identity.id()).stream()
             .flatMap(now -> merge.before().groupsNaming(now).stream())
             .map(Identity::id)
             .collect(Collectors.toSet());
-    return merge.merged().afterwards().groupsNaming(identity).stream()
-        .filter(group -> !before.contains(group.id()))
-        .map(Identity::name)
-        .sorted()
-        .reduce((names, next) -> names + " " + next)
-        .map(
-            (identity.isEntity() ? "it joins these groups again: " : "these groups join it again: ")
-                ::concat);
+    return (identity.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS)
+        .ifAny(
+            merge.merged().afterwards().groupsNaming(identity).stream()
+                .filter(group -> !before.contains(group.id()))
+                .map(Identity::name)
+                .sorted()
+                .toList());
   }
 
   /** Adds the IDs and secrets that only a pause brings back. */
   private Difference withLostIds(Difference difference, Identity original) {
     boolean byName = outcome.reach().trustsNames();
     if (kept.merged().copies().containsKey(original.id())) {
-      String why =
-          byName
-              ? BY_NAME.formatted("it")
-              : "it was created again; --exact --overwrite brings the ID back";
+
       Difference ofCopy =
-          difference.createdAgain().losing(List.of("its old ID (%s)".formatted(why)));
+          difference
+              .createdAgain()
+              .losing(
+                  List.of((byName ? Omission.ID_IN_OTHER_CLUSTER : Omission.ID_OF_COPY).note()));
       return request.overwrite() && !byName ? ofCopy.marked(Mark.NEW_ID) : ofCopy;
     }
-    List<String> lost = new ArrayList<>();
+    List<Note> lost = new ArrayList<>();
     if (!outcome.reach().givesOldIds() && !original.mfaMethods().isEmpty()) {
-      lost.add("its MFA secrets, unless it still has them");
+      lost.add(Omission.MFA_SECRETS.note());
     }
     if (!outcome.reach().givesOldIds()
         && outcome
@@ -187,51 +188,39 @@ final class IdentityDecisions {
             .get(original.id())
             .filter(now -> Identity.hasOtherAliasIds(original.asItem(), now.asItem()))
             .isPresent()) {
-      lost.add("the old IDs of its aliases (that needs --exact --overwrite)");
+      lost.add(Omission.ALIAS_IDS.note());
     }
     return difference.losing(lost);
   }
 
   /** Adds the links that don't come back, and the copies that get one. */
   private Difference withNotes(Difference difference, List<Leftover> notes) {
-    List<String> lost = new ArrayList<>();
-    List<String> problems = new ArrayList<>();
-    List<String> copies = new ArrayList<>();
+    List<Note> lost = new ArrayList<>();
+    List<Note> problems = new ArrayList<>();
+    List<Note> copies = new ArrayList<>();
     for (Leftover note : notes) {
-      String other = request.show(note.details().getFirst());
       switch (note.reason()) {
-        case LINK_TO_NAMESAKE -> {
-          problems.add(IdentityRemarks.ofNamesake(note, request.api().namespace()));
-          problems.addAll(IdentityRemarks.waysOut(note, request.api().namespace()));
-        }
+        case LINK_TO_NAMESAKE -> problems.add(note.asNote());
         case LINKED_TO_COPY ->
             copies.add(
                 outcome.reach().trustsNames()
-                    ? BY_NAME.formatted(other)
-                    : IdentityRemarks.ofCopy(other));
-        case KEPT_CREDENTIALS -> lost.add(Difference.keptCredentials("mfa_secrets"));
-        default -> lost.add("its link to %s (that is gone, or excluded)".formatted(other));
+                    ? SideEffect.MATCHED_BY_NAME.about(note.asNote().paths())
+                    : note.asNote());
+        default -> lost.add(note.asNote());
       }
     }
     return difference.plus(State.LOSES_VALUE, copies).losing(lost).failing(problems);
   }
 
   private Difference explain(Leftover conflict, State state) {
-    String other = request.show(String.join("", conflict.details()));
-    String reason =
+    Problem problem =
         switch (conflict.reason()) {
-          case CREATED_AGAIN ->
-              "It was deleted, and another one has its name now. To delete that one and bring back the original, add --exact --overwrite. To keep both, rename that one first.";
-          case NAME_TAKEN ->
-              "Another one has its name now. Rename that one first. If the snapshot has that one too, you can instead add its old path.";
-          case ALIAS_TAKEN ->
-              "%s has its alias now, and keeps it, because it is excluded, disabled or edited. Read that entity, delete it, run this command again, and repeat its edits on the recovered one."
-                  .formatted(other);
-          default ->
-              "It can't join %s again, because that group is its member now. Take that group out of it first."
-                  .formatted(other);
+          case CREATED_AGAIN -> Problem.IDENTITY_RECREATED;
+          case NAME_TAKEN -> Problem.NAME_IN_USE;
+          case ALIAS_TAKEN -> Problem.ALIAS_IN_USE;
+          default -> Problem.GROUP_CYCLE;
         };
-    Difference difference = Difference.of(state, List.of(reason));
+    Difference difference = Difference.of(state, List.of(problem.about(conflict.asNote().paths())));
     return conflict.reason() == Reason.CREATED_AGAIN && request.overwrite()
         ? difference.marked(Mark.NEW_ID)
         : difference;

@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.MergedIdentities;
 import vaultsnapshot.recovery.merge.MountedEngine;
 import vaultsnapshot.recovery.merge.Reach;
-import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
@@ -166,8 +166,7 @@ public final class IdentityPlanner {
     }
     // They name each other, so the first line stands for all records.
     IdentityRecords records =
-        new IdentityRecords(
-            older, fresh.get(), outcome.merged().merge().wanted(), request.api().namespace());
+        new IdentityRecords(older, fresh.get(), outcome.merged().merge().wanted());
     PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
     for (String path : shown.stream().filter(findings::writes).toList()) {
       findings.putInPause(path, content, true);

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.LiveEngines;
 import vaultsnapshot.recovery.write.api.Remount;
@@ -34,23 +37,21 @@ final class MovedEngine {
     if (live.fullPath().equals(engine.fullPath())) {
       return LiveComparison.of(Difference.SAME);
     }
-    String from = request.show(live.fullPath());
+    FullPath from = new FullPath(live.fullPath());
     if (request.overwrite() && engines.atPathOf(engine).isPresent()) {
-      return LiveComparison.of(
-          Difference.because(
-              "It is at %s now, and can't move back, because another engine has its old path. Move that one away first."
-                  .formatted(from)));
+      return LiveComparison.of(Difference.because(Problem.MOUNT_PATH_TAKEN.about(from)));
     }
     if (request.overwrite() && hasIssuedOwnToken(live)) {
       return LiveComparison.of(
-          Difference.because(
-              "It is at %s now. Moving it back would revoke your own token. Log in in another way."
-                  .formatted(from)));
+          Difference.of(
+              State.FINAL,
+              List.of(Problem.TOKEN_LOSES_MOUNT.about(from), Problem.NEEDS_OTHER_TOKEN.note())));
     }
     return new LiveComparison(
         Difference.of(
-            State.LOSES_VALUE,
-            List.of("move it back from %s, which revokes its leases and tokens".formatted(from))),
+                State.LOSES_VALUE,
+                List.of(SideEffect.MOVES_MOUNT.about(from), SideEffect.REVOKES_LEASES.note()))
+            .seeing(from),
         () -> Remount.move(live, engine));
   }
 

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -20,6 +20,12 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -29,6 +35,7 @@ import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.LiveEngine;
@@ -51,10 +58,8 @@ public final class OnlinePlanner {
 
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
   private final Map<String, LiveEngine> engines = new TreeMap<>();
-  private final Set<String> successors = new TreeSet<>();
-  private final Map<String, String> losses = new TreeMap<>();
-  private final Set<String> uncompared = new TreeSet<>();
-  private final Set<String> deleted = new TreeSet<>();
+  private final Set<Note> notices = new LinkedHashSet<>();
+  private final List<Skip> skipped = new ArrayList<>();
   private final List<ItemSource> sources = new ArrayList<>();
   private final Map<Engine, Set<String>> wantedIdentities = new LinkedHashMap<>();
 
@@ -71,7 +76,7 @@ public final class OnlinePlanner {
    *
    * @return why the snapshot has nothing at some of them
    */
-  public Map<WantedPath, String> plan(Engine engine, List<WantedPath> typed)
+  public Map<WantedPath, List<Note>> plan(Engine engine, List<WantedPath> typed)
       throws IOException, InterruptedException {
     LiveEngine live = destination(engine, typed.getFirst());
     if (!live.accepts(engine.mount())) {
@@ -84,7 +89,7 @@ public final class OnlinePlanner {
                   live.kind()));
     }
     List<WantedPath> paths = typed.stream().map(path -> withTargetIn(live, path)).toList();
-    Map<WantedPath, String> absent = new EngineSearch(engine, live, paths).run();
+    Map<WantedPath, List<Note>> absent = new EngineSearch(engine, live, paths).run();
     // As for 'vault kv get', a blank or a slash at the end counts only if the snapshot has such a
     // path.
     Map<WantedPath, WantedPath> stripped = new LinkedHashMap<>();
@@ -130,7 +135,10 @@ public final class OnlinePlanner {
       sources.add(new ItemSource(ItemSource.Turn.ENGINES, action -> action.run(path, compare)));
     } else if (liveEngines.atPathOf(engine).isEmpty()) {
       findings.add(
-          path, Difference.SAME.losing(List.of(MountSettings.UNREAD)), false, ReferenceChange.NONE);
+          path,
+          Difference.SAME.losing(List.of(Omission.UNREADABLE_TUNING.note())),
+          false,
+          ReferenceChange.NONE);
     }
   }
 
@@ -187,21 +195,24 @@ public final class OnlinePlanner {
    */
   public OnlinePlan build(Findings all, List<Wanted.EntityOrGroup> identities) {
     missingEngines.keySet().removeIf(engine -> !all.writesIn(engine));
-    Map<String, String> shownLosses = new TreeMap<>();
-    losses.forEach((engine, lost) -> {
-      if (all.writesIn(engine)) {
-        shownLosses.put(request.show(engine), lost);
-      }
-    });
+
     return new OnlinePlan(
         List.copyOf(missingEngines.values()),
         List.copyOf(engines.values()),
-        successors.stream().filter(all::writesIn).map(request::show).toList(),
-        shownLosses,
-        uncompared.stream().map(request::show).toList(),
-        deleted.stream().map(request::show).toList(),
         sources.stream().sorted(Comparator.comparing(ItemSource::turn)).toList(),
         identities);
+  }
+
+  /** Returns the caveats of the engines that get items. */
+  public List<Note> notices(Findings all) {
+    return notices.stream()
+        .filter(notice -> all.writesIn(notice.paths().getFirst().text()))
+        .toList();
+  }
+
+  /** Returns what the requested paths contain, but isn't compared. */
+  public List<Skip> skipped() {
+    return skipped;
   }
 
   /** Reads the items of one engine once, however many paths name them. */
@@ -236,16 +247,15 @@ public final class OnlinePlanner {
       return isWanted;
     }
 
-    Map<WantedPath, String> run() throws IOException, InterruptedException {
+    Map<WantedPath, List<Note>> run() throws IOException, InterruptedException {
       compareAll();
       List<WantedPath> absent =
           selection.paths().stream().filter(path -> !findings.isFound(path)).toList();
-      Map<String, String> reasons =
-          items.explainAbsence(absent.stream().map(this::nameOf).toList());
-      Map<WantedPath, String> explained = new LinkedHashMap<>();
+      Map<String, Note> reasons = items.explainAbsence(absent.stream().map(this::nameOf).toList());
+      Map<WantedPath, List<Note>> explained = new LinkedHashMap<>();
       for (WantedPath path : absent) {
-        String reason = reasons.get(nameOf(path));
-        explained.put(path, reason != null ? reason : explainAbsence(path));
+        Note reason = reasons.get(nameOf(path));
+        explained.put(path, List.of(reason != null ? reason : explainAbsence(path)));
       }
       return explained;
     }
@@ -254,19 +264,26 @@ public final class OnlinePlanner {
       return path.path().substring(engine.fullPath().length());
     }
 
-    private String explainAbsence(WantedPath path) throws ExplainedException {
+    private Note explainAbsence(WantedPath path) throws ExplainedException {
       String shown = request.show(path.path());
       if (findings.isFolder(path)) {
         throw new ExplainedException(
             "This is a folder. To recover all of it, type " + Printable.shellWord(shown + "/"));
       }
-      return "%s isn't in this snapshot.".formatted(shown);
+      return Problem.NOT_IN_SNAPSHOT.note();
     }
 
     void compareAll() throws IOException, InterruptedException {
       readItems(
           item -> findings.markFound(selection, engine.fullPath() + item.name()), this::compare);
-      items.deleted().forEach(name -> deleted.add(engine.fullPath() + name));
+      items
+          .deleted()
+          .forEach(name ->
+              skipped.add(
+                  new Skip(
+                      engine.path().resolve(name),
+                      Skip.Category.OMITTED,
+                      Reason.ALREADY_DELETED.note())));
       List<Item> settings = wantedSettings();
       if (selection.paths().stream().noneMatch(findings::isFound)) {
         return;
@@ -360,29 +377,35 @@ public final class OnlinePlanner {
     }
 
     private void noteEngine() throws IOException {
+      FullPath mount = new FullPath(live.fullPath());
       boolean isItself = live.uuid().equals(engine.uuid()) && live.exists();
       if (!live.exists()) {
-        missingEngines.put(
-            live.fullPath(),
-            new MissingEngine(live, engine.mount(), request.show(live.fullPath())));
+        MissingEngine missing =
+            new MissingEngine(live, engine.mount(), request.show(live.fullPath()));
+        missingEngines.put(live.fullPath(), missing);
+        notices.add(Notice.ENABLES_ENGINE.about(mount, missing.command()));
       } else if (engine.mount().hasUserData()) {
         engines.put(live.fullPath(), live);
       }
       boolean isSuccessor = live.exists() && !isItself && live.fullPath().equals(engine.fullPath());
       if (isSuccessor) {
-        successors.add(live.fullPath());
+        notices.add(Notice.DIFFERENT_ENGINE.about(mount));
       }
-      if ((isSuccessor || !live.exists()) && !items.lostWithEngine().isEmpty()) {
-        losses.put(live.fullPath(), items.lostWithEngine());
+      if (isSuccessor || !live.exists()) {
+        items.lostWithEngine().ifPresent(loss -> notices.add(loss.about(mount)));
       }
       if (kind != ApiKind.KV && selection.paths().stream().anyMatch(WantedPath::isFolder)) {
-        Set<String> skipped =
+        Set<String> uncompared =
             UncomparedItems.find(
                 older,
                 engine,
                 kind,
                 path -> findings.wants(selection, path) && !findings.isInPause(path));
-        uncompared.addAll(live.exists() && !isSuccessor ? skipped : Set.of());
+        if (live.exists() && !isSuccessor) {
+          uncompared.forEach(path ->
+              skipped.add(
+                  new Skip(new FullPath(path), Skip.Category.OMITTED, Omission.UNCOMPARED.note())));
+        }
       }
     }
   }

@@ -10,9 +10,11 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Fields;
@@ -95,9 +97,7 @@ public final class SystemItems implements ApiItems {
     for (Map.Entry<String, JsonObject> record : records.entrySet()) {
       String name = record.getKey().replaceFirst("^password_policy/", "policies/password/");
       if (name.startsWith("quotas/") && isFromPause) {
-        Difference refusal =
-            Difference.because(
-                "The snapshot was taken while 'recover' had paused the clients. Choose another one.");
+        Difference refusal = Difference.because(Problem.QUOTA_FROM_PAUSE.note());
         receiver.accept(new Item(name, _ -> LiveComparison.of(refusal)));
       } else if (Quotas.limitsEngine(record.getValue())
           && source.older.owning(Quotas.enginePathOf(record.getValue())).isEmpty()) {
@@ -129,8 +129,7 @@ public final class SystemItems implements ApiItems {
         ? SystemForms.compareQuota(source.live, name, stored, path.get())
         : LiveComparison.of(
             Difference.because(
-                "Its engine had been moved from %s, and the snapshot doesn't say where to. Create a quota of this name with the engine's present path and a high rate. Then run this again with --overwrite."
-                    .formatted(Quotas.enginePathOf(stored))));
+                Problem.QUOTA_MOUNT_MOVED.about(new FullPath(Quotas.enginePathOf(stored)))));
   }
 
   /** The server refuses a quota for a path without an engine. */
@@ -142,10 +141,7 @@ public final class SystemItems implements ApiItems {
             .filter(each ->
                 source.request.selection().paths().stream()
                     .noneMatch(typed -> typed.asFolder().path().startsWith(each.fullPath())));
-    Difference refusal =
-        Difference.because(
-            "Vault has no engine at %s. Recover that in the same run."
-                .formatted(source.request.show(path)));
+    Difference refusal = Difference.because(Problem.MOUNT_MISSING.about(new FullPath(path)));
     return new Item(
         quota.name(),
         target -> {

@@ -1,7 +1,9 @@
 package vaultsnapshot.recovery.recover.online;
 
 import java.io.IOException;
+import java.util.Optional;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.TransitBackups;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
@@ -43,7 +45,7 @@ final class TransitKeys implements ApiItems {
   }
 
   @Override
-  public String lostWithEngine() {
-    return "the wrapping key for imports";
+  public Optional<Notice> lostWithEngine() {
+    return Optional.of(Notice.WITHOUT_WRAPPING_KEY);
   }
 }

@@ -1,5 +1,12 @@
 package vaultsnapshot.recovery.recover.plan;
 
+import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
 
 /** What happens to an item. */
@@ -23,13 +30,14 @@ public record Decision(Action action, Difference difference) {
    */
   public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
     if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
-      String reason =
-          (difference.marks().contains(Difference.Mark.CREATED_AGAIN)
-                  ? "It was created again. "
-                  : "")
-              + "It has another value now, and Vault keeps no old version of it. To replace it, add --overwrite.";
+      Difference refusal =
+          Difference.because(Problem.NEEDS_OVERWRITE.note())
+              .changing(Difference.State.FINAL, difference.fields());
       return new Decision(
-          Action.REFUSE, Difference.because(reason).marked(Difference.Mark.NEEDS_OVERWRITE));
+          Action.REFUSE,
+          difference.marks().contains(Difference.Mark.CREATED_AGAIN)
+              ? refusal.createdAgain()
+              : refusal);
     }
     boolean mayReplace = isNamed || overwrite;
     Action action =
@@ -49,8 +57,8 @@ public record Decision(Action action, Difference difference) {
     return difference.remarks().isEmpty() ? Action.NONE : Action.EXPIRES;
   }
 
-  public static Decision refusal(String reason) {
-    return new Decision(Action.REFUSE, Difference.because(reason));
+  public static Decision refusal(List<Note> reasons) {
+    return new Decision(Action.REFUSE, Difference.of(Difference.State.FINAL, reasons));
   }
 
   public boolean writes() {
@@ -60,5 +68,32 @@ public record Decision(Action action, Difference difference) {
   /** Returns whether the user expects the old item afterwards. */
   public boolean promisesItem() {
     return action != Action.KEEP && action != Action.REFUSE;
+  }
+
+  /** Returns how the item will still differ afterwards. Some of these can have no reason. */
+  public List<Skip> skipsAt(FullPath path) {
+    Skip repair = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
+    return switch (action) {
+      case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repair);
+      case NONE, EXPIRES ->
+          List.of(
+              repair,
+              new Skip(
+                  path, Skip.Category.OMITTED, difference.losing(difference.remarks()).lost()));
+      case KEEP ->
+          List.of(
+              new Skip(
+                  path,
+                  Skip.Category.KEPT,
+                  Stream.of(
+                          List.of(Omission.DIFFERS.note()),
+                          difference.remarks(),
+                          difference.problems())
+                      .flatMap(List::stream)
+                      .toList(),
+                  difference.fields()));
+      case REFUSE ->
+          List.of(new Skip(path, Skip.Category.FAILED, difference.remarks(), difference.fields()));
+    };
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +14,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Folders;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -26,7 +31,14 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * step can compare items. A later refusal takes an item out, whichever way it would have gone.
  */
 public final class Findings {
+  /**
+   * Ends the key of a second item at one path, such as the settings of KV beside a secret named
+   * {@code config}.
+   */
+  public static final String TWIN = "\0";
+
   private final RecoveryRequest request;
+  private final Set<FullPath> withheld;
   private final Runnable onCompared;
 
   /** What happens to each item that differs, and what its write would do to IDs. */
@@ -52,16 +64,18 @@ public final class Findings {
   private final Set<String> folders = new HashSet<>();
 
   /**
+   * @param withheld the exact paths that must stay as they are
    * @param onCompared runs for each compared item
    */
-  public Findings(RecoveryRequest request, Runnable onCompared) {
+  public Findings(RecoveryRequest request, Set<FullPath> withheld, Runnable onCompared) {
+    this.withheld = withheld;
     this.request = request;
     this.onCompared = onCompared;
   }
 
   /** Returns a copy of the decisions, for a step that may have to start again. */
   public Findings copy() {
-    Findings copy = new Findings(request, onCompared);
+    Findings copy = new Findings(request, withheld, onCompared);
     copy.decisions.putAll(decisions);
     copy.references.putAll(references);
     copy.same.set(same.get());
@@ -78,7 +92,7 @@ public final class Findings {
       same.incrementAndGet();
     }
     if (!difference.equals(Difference.SAME)) {
-      decisions.put(path, Decision.of(difference, isNamed, request.overwrite()));
+      decide(path, Decision.of(difference, isNamed, request.overwrite()));
     }
     if (!change.isEmpty()) {
       references.put(path, change);
@@ -99,8 +113,23 @@ public final class Findings {
   }
 
   /** Refuses an item, also if it was planned before. */
-  public void refuse(String path, String reason) {
-    decisions.put(path, Decision.refusal(reason));
+  public void refuse(String path, Note reason) {
+    refuse(path, List.of(reason));
+  }
+
+  public void refuse(String path, List<Note> reasons) {
+    decide(path, Decision.refusal(reasons));
+  }
+
+  private void decide(String path, Decision decision) {
+    if (!withheld.contains(pathOf(path))) {
+      decisions.put(path, decision);
+    }
+  }
+
+  /** Returns the path under which a plan lists an item. */
+  public static FullPath pathOf(String key) {
+    return new FullPath(key.replace(TWIN, ""));
   }
 
   /** Changes what the plan says about an item, if the user expects that back. */
@@ -108,7 +137,7 @@ public final class Findings {
     Decision before =
         decisions.getOrDefault(path, new Decision(Decision.Action.NONE, Difference.SAME));
     if (before.promisesItem()) {
-      decisions.put(path, new Decision(before.action(), change.apply(before.difference())));
+      decide(path, new Decision(before.action(), change.apply(before.difference())));
     }
   }
 
@@ -124,7 +153,7 @@ public final class Findings {
       LiveComparison live = compare.run();
       add(path, live.difference(), isNamed, live.references());
     } catch (ExplainedException failure) {
-      refuse(path, failure.getMessage());
+      refuse(path, Problem.ERROR.note(Failures.message(failure)));
       WriteLog.stopInOutage(request.api(), failure);
     }
   }

@@ -29,11 +29,7 @@ public record RecoveryRequest(
     /** Bring engines back as a whole, also if the API could write their data. */
     WHOLE,
     /** Pause the clients so that items keep their IDs, also if nothing else needs a pause. */
-    EXACT,
-    /** The paths are those that a newer snapshot lacked, so {@link #WHOLE} may fit none of them. */
-    ONLY_REST,
-    /** A newer snapshot had the same as Vault, so only a plan that differs is of interest. */
-    SEARCHES_DIFFERENCE
+    EXACT
   }
 
   public boolean may(Permission permission) {

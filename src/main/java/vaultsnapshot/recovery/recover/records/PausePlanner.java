@@ -9,6 +9,9 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
@@ -77,27 +80,14 @@ public final class PausePlanner {
             List.of()),
         hasApi);
     if (!MountConflicts.hasNamespaceOf(engine, older, presentEngines())) {
-      findings.refuse(
-          path,
-          "Its namespace was deleted since the snapshot, so only 'restore' can bring it back.");
+      findings.refuse(path, Reason.NAMESPACE_DELETED.note());
       return;
     }
-    Difference difference =
-        leftOut.isEmpty()
-            ? Difference.MISSING
-            : Difference.of(
-                State.MISSING,
-                List.of(
-                    leftOut.stream()
-                        .map(each -> request.show(each.item().path().text()))
-                        .sorted()
-                        .collect(Collectors.joining(" ", "without ", ""))));
+    Difference difference = EngineItem.describeMount(older, engine, leftOut);
     List<Engine> replaced = MountConflicts.find(presentEngines(), engine, Set.of()).remains();
     for (Engine empty : replaced) {
-      String remark =
-          "it replaces the present %s (%s), and its settings"
-              .formatted(request.show(path), empty.mount().type());
-      difference = difference.plus(State.MISSING, List.of(remark));
+      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(empty.mount().type());
+      difference = difference.plus(State.MISSING, List.of(remark)).seeing(empty.uuid());
       difference = empty.uuid().equals(engine.uuid()) ? difference : difference.createdAgain();
     }
     findings.add(path, difference, false, ids.ofEngine(engine, replaced));

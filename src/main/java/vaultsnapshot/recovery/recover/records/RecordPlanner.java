@@ -12,9 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.Successors;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.Selection;
@@ -41,7 +44,6 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * of their own.
  */
 final class RecordPlanner {
-  private static final String ONLY_WHOLE = "Recover the whole engine, or use 'restore'.";
 
   private final PausePlanner pause;
   private final RecoveryRequest request;
@@ -98,7 +100,7 @@ final class RecordPlanner {
           && findings.isFound(folder)
           && wanted.stream()
               .noneMatch(item -> item.path().startsWith(folder.path()) && canGoBack(item))) {
-        findings.refuse(folder.path(), "It has no item that can come back alone. " + ONLY_WHOLE);
+        findings.refuse(folder.path(), Problem.NO_SINGLE_ITEMS.note());
       }
     }
     // A salt is refused whatever the cluster has.
@@ -237,10 +239,7 @@ final class RecordPlanner {
   }
 
   private void refuseFixed(StoredItem item) {
-    refuse(
-        item.path(),
-        "It is a salt, an engine's own key, or a record that this version doesn't know. An old one could make newer data unreadable. "
-            + ONLY_WHOLE);
+    refuse(item.path(), Reason.FIXED_RECORD.note());
   }
 
   private Engine engineOf(StoredItem item) {
@@ -267,13 +266,11 @@ final class RecordPlanner {
                     !item.source().type().isKey() || CaRecords.haveSameMaterial(item, other))
                 .isPresent();
     if (namesake.isPresent() && !givesWay) {
-      refuse(
-          item.path(),
-          "It was created again, or another one has its name now. Rename that one first.");
+      refuse(item.path(), Problem.NAME_IN_USE.note());
       return;
     }
     if (present.isPresent() && CaRecords.isRevokedSince(item, present.get())) {
-      refuse(item.path(), "It was revoked since, and no revocation is lifted.");
+      refuse(item.path(), Problem.ISSUER_REVOKED.note());
       return;
     }
     RecordComparison comparison =
@@ -284,19 +281,12 @@ final class RecordPlanner {
         && difference.state() == State.LOSES_VALUE
         && (request.overwrite() || selection.names(item.path()))
         && !request.typed().names(item.path())) {
-      difference =
-          Difference.because(
-                  "This unrecognized record has changed. It could hold a rotated password, so it is overwritten only if you type its exact path.")
-              .marked(Difference.Mark.UNKNOWN_RECORD);
+      difference = Difference.because(Reason.UNKNOWN_RECORD.note());
     }
     if (isBroughtAlong && item.isSettings()) {
       difference = Difference.MISSING;
     }
-    decide(
-        item,
-        comparison,
-        difference,
-        cas.chainsWith(item, request.show(item.path()), engineOf(item).uuid()));
+    decide(item, comparison, difference, cas.chainsWith(item, item.path(), engineOf(item).uuid()));
   }
 
   /**
@@ -315,28 +305,26 @@ final class RecordPlanner {
       refuse(
           path,
           live.isPresent()
-              ? "Its engine is in another namespace now. Move that back first."
-              : "Its engine was disabled, or the snapshot comes from another cluster. A new engine has other salts and keys. Recover all of it: vault-snapshot recover --whole "
-                  + Printable.shellWord(request.show(engine.fullPath())));
+              ? Problem.MOUNT_IN_OTHER_NAMESPACE.note()
+              : Problem.MOUNT_REPLACED.about(engine.path()));
       return;
     }
     if (comparison.takesFromOthers(presentRecords)) {
-      refuse(path, RecordComparison.ROLE_ID_TAKEN);
+      refuse(path, Problem.ROLE_ID_TAKEN.note());
       return;
     }
     Difference difference = planned;
     if (difference.state() != State.SAME && !live.get().fullPath().equals(engine.fullPath())) {
       difference =
           difference.plus(
-              difference.state(),
-              List.of("its engine is at %s now".formatted(request.show(live.get().fullPath()))));
+              difference.state(), List.of(SideEffect.IN_MOVED_MOUNT.about(live.get().path())));
     }
-    MergedItem merged = MergedItem.of(request.show(path), live.get(), item, comparison);
+    MergedItem merged = MergedItem.of(path, live.get(), item, comparison);
     findings.add(path, difference, selection.names(path), comparison.references(engine));
     findings.putInPause(path, PauseContent.of(merged, alongside), hasApi(item));
   }
 
-  private void refuse(String path, String reason) {
+  private void refuse(String path, Note reason) {
     findings.refuse(path, reason);
     findings.putInPause(path, PauseContent.NOTHING, false);
   }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Json;
@@ -57,6 +58,7 @@ public final class Fields {
   private final List<Account> accounts = new ArrayList<>();
   private final Set<String> downloaded = new HashSet<>();
   private String addressField = "";
+  private Optional<String> document = Optional.empty();
   private boolean showsNumbers;
 
   /**
@@ -77,6 +79,16 @@ public final class Fields {
   /** Allows to show the values of these fields. The order of a shown list doesn't count. */
   public Fields shows(String fields) {
     return add(shown, fields);
+  }
+
+  /** Names the field with a policy's text, which plans show as a line diff. */
+  public Fields withDocument(String field) {
+    document = Optional.of(field);
+    return this;
+  }
+
+  public Optional<String> document() {
+    return document;
   }
 
   /** Like {@link #shows}, for numbers that are nanoseconds. */
@@ -289,7 +301,7 @@ public final class Fields {
         || (value instanceof JsonObject object && object.isEmpty());
   }
 
-  private FieldChange describe(String field, JsonElement from, JsonElement to) {
+  public FieldChange describe(String field, JsonElement from, JsonElement to) {
     FieldChange change = FieldChange.of(apiName(field), credentials.contains(field));
     if (shown.contains(field) && isList(from) && isList(to)) {
       return change.withMembers(only(from, to), only(to, from));

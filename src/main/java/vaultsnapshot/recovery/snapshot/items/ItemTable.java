@@ -117,9 +117,10 @@ public final class ItemTable {
         noise("(counters|billing)/.*", "counters"),
         noise("policy/(" + String.join("|", Upgrades.OWN_POLICIES) + ")", BOOKKEEPING),
         json("policy/(.+)", "policies/acl/$1")
+            .withDocument("Raw")
             .ignores("Version DataVersion Modified Templated")
             .expires(Expiry.at("Expiration")),
-        json("password_policy/(.+)", "policies/password/$1"),
+        json("password_policy/(.+)", "policies/password/$1").withDocument("policy"),
         json(Namespace.WORKFLOWS + "(.+)", "workflows/manage/$1")
             .shows("allow_unauthenticated cas_required")
             .ignores("version"),

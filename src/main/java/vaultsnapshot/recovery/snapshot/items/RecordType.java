@@ -165,6 +165,11 @@ public final class RecordType {
     return this;
   }
 
+  RecordType withDocument(String field) {
+    fields.withDocument(field);
+    return this;
+  }
+
   RecordType showsDurations(String shown) {
     fields.showsDurations(shown);
     return this;

@@ -170,6 +170,40 @@ public final class KvMetadata {
     return ends;
   }
 
+  /**
+   * Returns when versions were written or deleted since an earlier state. The list is empty if any
+   * change has no date: a setting, or a version that was destroyed, undeleted or evicted unseen.
+   */
+  public List<Instant> changeTimesSince(KvMetadata earlier, Instant takenAt) {
+    if (!settings().equals(earlier.settings())
+        || currentVersion < earlier.currentVersion
+        || oldestVersion() > earlier.currentVersion + 1) {
+      return List.of();
+    }
+    List<Instant> times = new ArrayList<>();
+    for (Version now : versions) {
+      Version old =
+          earlier
+              .version(now.number())
+              .orElse(new Version(now.number(), now.created(), Instant.EPOCH, false));
+      boolean isNew = now.number() > earlier.currentVersion;
+      boolean hasNewEnd = !now.deletion().equals(old.deletion());
+      boolean isDeleted = isDeleted(now.number(), takenAt);
+      if (!now.created().equals(old.created())
+          || now.destroyed() != old.destroyed()
+          || (hasNewEnd && !isDeleted && !isNew)) {
+        return List.of();
+      }
+      if (isNew) {
+        times.add(now.created());
+      }
+      if (hasNewEnd && isDeleted) {
+        times.add(now.deletion());
+      }
+    }
+    return times.stream().sorted().toList();
+  }
+
   /** Returns the first version that {@code max_versions} hasn't removed. */
   public long oldestVersion() {
     return versions.stream().mapToLong(Version::number).min().orElse(0);

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** Decrypts entries. Every 'vault operator rotate' adds a key to the cluster's keyring. */
@@ -86,6 +87,13 @@ public final class Keyring implements AutoCloseable {
           entryKey + " isn't encrypted with any key in the cluster's keyring");
     }
     return decrypt(entryKey, value, key);
+  }
+
+  /** Returns a key for another purpose. Every later keyring of the cluster gives the same one. */
+  public byte[] deriveKey(String purpose) {
+    return Sha256.hmac(
+        keys.getOrDefault(Collections.min(keys.keySet()), new byte[0]),
+        purpose.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Encrypts with the newest key. */

@@ -8,19 +8,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
-import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.SecretLimits;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
 
 /** Describes the writes that the API always makes exactly: KV secrets, settings and quotas. */
 final class ApiRoute {
@@ -47,27 +52,42 @@ final class ApiRoute {
             now.map(SecretState::settings).orElse(Json.of()),
             secret.settings(),
             settingsOf(secret.engine()));
-    List<String> remarks = new ArrayList<>();
+    List<FieldDiff> fields = new ArrayList<>();
+    List<Note> remarks = new ArrayList<>();
     if (secret.getsOldValue() && readable.isPresent()) {
-      remarks.addAll(
-          SecretLimits.changedEntries(
+      fields.addAll(
+          FieldDiffs.ofSecret(
               readable.get().entryHashes(), secret.old().entryHashes(), Integer::equals));
       if (readable.get().hasEnd() && !secret.old().hasEnd()) {
-        remarks.add("replace the present version, which Vault would delete");
+        remarks.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
       }
       if (readable.get().version() == 0 || limits.keepsOneVersion()) {
-        remarks.add(SecretLimits.LOSES_VALUE);
+        remarks.add(SideEffect.LOSES_VALUE.note());
       }
     }
     if (now.isPresent()) {
-      remarks.addAll(steps(SecretState.FIELDS, now.get().settings(), secret.settings()));
+      fields.addAll(
+          FieldDiffs.between(SecretState.FIELDS, now.get().settings(), secret.settings()));
       limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
     } else if (!secret.getsOldValue()) {
-      remarks.add(SecretLimits.ONLY_METADATA);
+      remarks.add(SideEffect.METADATA_ONLY.note());
     }
     limits.deletion().filter(_ -> secret.getsOldValue()).ifPresent(remarks::add);
+    State state =
+        now.isEmpty() || (secret.getsOldValue() && readable.isEmpty())
+            ? State.MISSING
+            : State.DIFFERENT;
+    Difference difference =
+        state == State.MISSING && remarks.isEmpty()
+            ? Difference.MISSING
+            : Difference.of(state, remarks);
     return PlannedWrite.simple(
-        secret, now.isEmpty() || (secret.getsOldValue() && readable.isEmpty()), remarks);
+        secret,
+        now.map(current ->
+                difference
+                    .changing(state, fields)
+                    .seeing(List.of(current.hash(), current.settings())))
+            .orElse(difference));
   }
 
   private JsonObject settingsOf(Engine engine) throws IOException {
@@ -80,35 +100,35 @@ final class ApiRoute {
 
   static PlannedWrite plan(Wanted.Settings settings) {
     return PlannedWrite.simple(
-        settings, false, steps(settings.type().fields(), settings.expected(), settings.wanted()));
+        settings, between(settings.type().fields(), settings.expected(), settings.wanted()));
   }
 
   static PlannedWrite plan(Wanted.Quota quota) {
     Fields rules = quota.wanted().source().type().fields();
     JsonObject old = withOnePath(quota.wanted());
-    List<String> remarks =
-        quota.expected().map(now -> steps(rules, withOnePath(now), old)).orElse(List.of());
-    boolean followsItsEngine = quota.expected().isPresent() && remarks.isEmpty();
+    Difference difference =
+        quota
+            .expected()
+            .map(now -> between(rules, withOnePath(now), old))
+            .orElse(Difference.MISSING);
     return PlannedWrite.simple(
         quota,
-        quota.expected().isEmpty(),
-        followsItsEngine ? List.of("it limits its old engine again") : remarks);
+        difference.state() == State.SAME
+            ? Difference.of(State.DIFFERENT, List.of(SideEffect.REATTACHES_QUOTA.note()))
+            : difference);
   }
 
   static PlannedWrite plan(Wanted.FollowUp followUp) {
-    String remark =
+    return PlannedWrite.simple(
+        followUp,
         switch (followUp) {
-          case Wanted.RevocationList _ -> "build its revocation list, which is missing";
-          case Wanted.NewPassword _ -> "rotate its password, which is still that of the snapshot";
-          case Wanted.CheckIn _ -> "check in its recovered accounts, which rotates their passwords";
+          case Wanted.Repair repair -> Repairs.describe(repair);
           case Wanted.KeptVersions kept ->
-              "keep version %s, which the accident's delete_version_after would delete or has deleted"
-                  .formatted(
-                      kept.ends().keySet().stream()
-                          .map(String::valueOf)
-                          .collect(Collectors.joining(", ")));
-        };
-    return PlannedWrite.simple(followUp, false, List.of(remark));
+              Difference.of(
+                      State.DIFFERENT,
+                      List.of(SideEffect.UNDELETES_VERSIONS.listing(kept.ends().keySet())))
+                  .seeing(kept.ends());
+        });
   }
 
   /** Leaves out what a server stores in several ways. */
@@ -120,7 +140,9 @@ final class ApiRoute {
     return fields;
   }
 
-  private static List<String> steps(Fields rules, JsonObject now, JsonObject wanted) {
-    return rules.between(now, wanted).stream().map(FieldChange::asStep).toList();
+  private static Difference between(Fields rules, JsonObject now, JsonObject wanted) {
+    return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wanted))
+        .seeing(
+            rules.differing(now, wanted).stream().map(field -> rules.valueOf(now, field)).toList());
   }
 }

@@ -11,10 +11,14 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.EngineMerge;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.EngineItem;
+import vaultsnapshot.recovery.write.compare.Difference;
+import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.references.IdIndexes;
 
@@ -41,34 +45,31 @@ final class EngineRoute {
 
   PlannedWrite plan(Wanted.Move move) throws IOException {
     Engine now = move.expected();
-    String remark =
-        "move it back from %s, which revokes its %s (%d)"
-            .formatted(
-                show(now), now.mount().isLogin() ? "tokens" : "leases", fresh.countLeases(now));
-    return PlannedWrite.simple(move, false, List.of(remark));
+    List<Note> remarks = new ArrayList<>(List.of(SideEffect.MOVES_MOUNT.about(now.path())));
+    long leases = fresh.countLeases(now);
+    if (leases > 0) {
+      remarks.add(SideEffect.REVOKES_LEASES.note(leases));
+    }
+    return PlannedWrite.simple(move, Difference.of(State.DIFFERENT, remarks).seeing(now.path()));
   }
 
   PlannedWrite plan(Wanted.WholeEngine wanted) throws IOException, InterruptedException {
     Engine original = wanted.original();
     List<EngineItem> leftOut = findLeftOut(wanted);
-    List<String> remarks = new ArrayList<>();
-    remarks.add(
-        leftOut.isEmpty()
-            ? "as a whole"
-            : "without the items that you haven't chosen (%d)".formatted(leftOut.size()));
+    Difference difference = EngineItem.describeMount(older, original, leftOut);
+    List<Note> remarks = new ArrayList<>();
     Map<String, String> movedAside = new HashMap<>();
     List<Engine> replaced = new ArrayList<>();
     if (wanted.successor().isPresent()) {
       Engine successor = wanted.successor().get().engine();
-      remarks.add("created again");
+      difference = difference.createdAgain().seeing(successor.uuid());
       if (wanted.successor().get().isNewAndEmpty()) {
         replaced.add(successor);
-        remarks.add(
-            "it replaces the present, empty engine (%s)".formatted(successor.mount().type()));
+        remarks.add(SideEffect.REPLACES_EMPTY_MOUNT.note(successor.mount().type()));
       } else if (mayMoveAside(successor)) {
         Engine aside = successor.at(freePath(successor));
         movedAside.put(successor.uuid(), aside.mount().path());
-        remarks.add("the present engine moves to " + show(aside));
+        remarks.add(SideEffect.MOVES_MOUNT_ASIDE.about(aside.path()));
       }
     }
     PauseContent content =
@@ -80,7 +81,7 @@ final class EngineRoute {
             List.of());
 
     return new PlannedWrite(
-        wanted, true, remarks, content, ids.ofEngine(original, replaced), List.of());
+        wanted, difference.plus(State.MISSING, remarks), content, ids.ofEngine(original, replaced));
   }
 
   /** A part of an engine comes back as the whole engine would, only without the other items. */
@@ -116,9 +117,5 @@ final class EngineRoute {
                 used.stream()
                     .noneMatch(other -> other.startsWith(engine.namespacePrefix() + free + "/")))
         + "/";
-  }
-
-  private String show(Engine engine) {
-    return engine.path().typedIn(choice.namespace());
   }
 }

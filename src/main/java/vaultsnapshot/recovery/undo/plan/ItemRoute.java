@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.undo.plan;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -12,8 +11,10 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.CaRecords;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Engines;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.RecordNames;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -31,49 +32,40 @@ import vaultsnapshot.recovery.write.pause.PauseContent;
 final class ItemRoute {
   private final Engines fresh;
   private final CaRecords cas;
-  private final String namespace;
 
   /** The paths of the keys that have given way earlier, by the folders of their engines. */
   private final Map<String, Set<String>> replacedKeys = new HashMap<>();
 
-  /**
-   * @param namespace the one in which the user types paths
-   */
-  ItemRoute(Engines fresh, ThreeStates states, String namespace) {
+  ItemRoute(Engines fresh, ThreeStates states) {
     this.fresh = fresh;
     this.cas = new CaRecords(states.from.items(), states.now.items());
-    this.namespace = namespace;
   }
 
   PlannedWrite plan(Wanted.Item wanted) throws IOException {
     StoredItem item = wanted.inEitherState();
-    String shown = wanted.item().path().typedIn(namespace);
+    String path = wanted.item().path().text();
     RecordComparison records =
         new RecordComparison(wanted.wanted(), wanted.expected(), wanted.oldCredentials());
     if (displacesKey(wanted)) {
       String name = freeName(wanted.expected().orElseThrow());
-      records.keepPresentAs(name, shown.substring(0, shown.lastIndexOf('/') + 1) + name);
+      records.keepPresentAs(
+          name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
     Difference difference = records.difference();
-    List<String> remarks = new ArrayList<>(difference.remarks());
-    if (difference.state() == Difference.State.MISSING) {
-      difference.lost().forEach(part -> remarks.add("without " + part));
+    if (difference.state() != Difference.State.MISSING) {
+      // The merge reports the credentials that stay, and knows which of them the incident changed.
+      difference = difference.withoutLosses();
     }
-    List<String> refusals = new ArrayList<>(difference.problems());
     if (item.source().type().form() == RecordType.Form.APP_ROLE
         && records.takesFromOthers(fresh.snapshot().getAll(item.records().keySet()))) {
-      refusals.add(RecordComparison.ROLE_ID_TAKEN);
+      difference = difference.failing(List.of(Problem.ROLE_ID_TAKEN.note()));
     }
-    boolean comesBack =
-        difference.state() == Difference.State.MISSING
-            || difference.marks().contains(Difference.Mark.CREATED_AGAIN);
+
     return new PlannedWrite(
         wanted,
-        comesBack,
-        remarks,
-        isExactThroughApi(wanted) ? PauseContent.NOTHING : inPause(wanted, shown, records),
-        records.references(wanted.engine()),
-        refusals);
+        difference,
+        isExactThroughApi(wanted) ? PauseContent.NOTHING : inPause(wanted, path, records),
+        records.references(wanted.engine()));
   }
 
   private static boolean isExactThroughApi(Wanted.Item wanted) {
@@ -90,12 +82,12 @@ final class ItemRoute {
         && !ApiLimits.needsPause(item.source(), old, now);
   }
 
-  private PauseContent inPause(Wanted.Item wanted, String shown, RecordComparison records)
+  private PauseContent inPause(Wanted.Item wanted, String path, RecordComparison records)
       throws IOException {
     Engine engine = wanted.engine();
 
-    MergedItem merged = MergedItem.of(shown, engine, wanted.inEitherState(), records);
-    return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), shown, engine.uuid()));
+    MergedItem merged = MergedItem.of(path, engine, wanted.inEitherState(), records);
+    return PauseContent.of(merged, cas.chainsWith(wanted.inEitherState(), path, engine.uuid()));
   }
 
   /** A key can have encrypted or signed something, so it is kept, unless it is the same key. */

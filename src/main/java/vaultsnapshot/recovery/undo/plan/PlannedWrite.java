@@ -1,34 +1,31 @@
 package vaultsnapshot.recovery.undo.plan;
 
-import java.util.List;
 import vaultsnapshot.recovery.merge.Wanted;
 import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 
 /**
- * A wanted write with its way, and with what people should know before it is made.
+ * A wanted write, with how it is made.
  *
- * @param comesBack whether the accident has deleted the item. Otherwise it gets old settings
- * @param remarks what changes. They contain no secrets
+ * @param difference what changes. Its problems are why the cluster can't take the write
  * @param inPause what the pause writes. If that is empty, the API writes the item
- * @param refusals why the cluster can't take it
  */
 public record PlannedWrite(
-    Wanted wanted,
-    boolean comesBack,
-    List<String> remarks,
-    PauseContent inPause,
-    ReferenceChange references,
-    List<String> refusals) {
-
-  /** Returns a write through the API that names no IDs, and that nothing refuses. */
-  static PlannedWrite simple(Wanted wanted, boolean comesBack, List<String> remarks) {
-    return new PlannedWrite(
-        wanted, comesBack, remarks, PauseContent.NOTHING, ReferenceChange.NONE, List.of());
+    Wanted wanted, Difference difference, PauseContent inPause, ReferenceChange references) {
+  /** Returns a write through the API that refers to no IDs. */
+  static PlannedWrite simple(Wanted wanted, Difference difference) {
+    return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
   }
 
   public FullPath path() {
     return wanted.item().path();
+  }
+
+  /** Returns whether the incident has deleted the item. */
+  public boolean comesBack() {
+    return difference.state() == Difference.State.MISSING
+        || difference.marks().contains(Difference.Mark.CREATED_AGAIN);
   }
 }

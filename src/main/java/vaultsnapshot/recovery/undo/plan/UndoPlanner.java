@@ -9,17 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.merge.Choice;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.merge.Leftover;
 import vaultsnapshot.recovery.merge.Merge;
-import vaultsnapshot.recovery.merge.Reason;
 import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.Wanted;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -29,6 +34,7 @@ import vaultsnapshot.recovery.write.IdentityRecords;
 import vaultsnapshot.recovery.write.IdentityRemarks;
 import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OwnToken;
+import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.IdIndexes;
@@ -62,44 +68,63 @@ public final class UndoPlanner {
     this.merger = merger;
   }
 
-  public UndoPlan plan() throws IOException, InterruptedException {
-    return planWithout(List.of(), new IdIndexes(older, cluster::engines));
+  /**
+   * @param added the items that the incident has created, and that stay
+   */
+  public UndoPlan plan(List<FullPath> added) throws IOException, InterruptedException {
+    return planWithout(Map.of(), added, new IdIndexes(older, cluster::engines));
   }
 
   /** Other writes can depend on a refused one, so each refusal starts a new merge. */
-  private UndoPlan planWithout(List<Leftover> refused, IdIndexes ids)
+  private UndoPlan planWithout(Map<String, Skip> refused, List<FullPath> added, IdIndexes ids)
       throws IOException, InterruptedException {
-    Set<String> refusedIds =
-        refused.stream().map(each -> each.item().id()).collect(Collectors.toSet());
-    Merge merge = merger.merge(choice.refusing(refusedIds));
+    Merge merge = merger.merge(choice.refusing(refused.keySet()));
     List<PlannedWrite> writes = route(merge.wanted(), ids);
     ReferenceCheck.Result references = checkReferences(writes, ids);
-    List<Leftover> refusals = findRefusals(writes, references);
+    Map<String, Skip> refusals = findRefusals(writes, references);
     if (!refusals.isEmpty()) {
-      return planWithout(Stream.concat(refused.stream(), refusals.stream()).toList(), ids);
+      refusals.putAll(refused);
+      return planWithout(refusals, added, ids);
     }
     PauseContent pause = PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList());
+    List<Skip> skipped = new ArrayList<>(refused.values());
+    merge.leftovers().forEach(leftover -> skipped.add(leftover.asSkip()));
+    added.forEach(path -> skipped.add(new Skip(path, Skip.Category.ADDED, Omission.ADDED.note())));
+    if (!writes.isEmpty()) {
+      skipped.addAll(findObstacles(writes, pause));
+    }
     return new UndoPlan(
+        Plan.of(
+            describe(writes, pause, references), skipped, Notice.ofWholeMounts(pause.engines()), 0),
         writes,
-        merge.plus(refused).leftovers(),
-        findWarnings(writes, references),
-        findAccessChanges(writes, pause),
-        pause,
-        writes.isEmpty() ? Map.of() : findObstacles(writes, pause));
+        pause);
   }
 
-  private AccessChanges findAccessChanges(List<PlannedWrite> writes, PauseContent pause)
+  private List<PlannedChange> describe(
+      List<PlannedWrite> writes, PauseContent pause, ReferenceCheck.Result references)
       throws IOException, InterruptedException {
-    return AccessChanges.of(
-            writes.stream().map(write -> write.path().text()).toList(),
+    Map<FullPath, AccessChange> access =
+        AccessChanges.of(
+            writes.stream().map(PlannedWrite::path).toList(),
             List.of(older, cluster.engines()),
             namespace -> PolicyHolders.in(cluster.engines(), namespace),
-            pause.secretIdsFrom(older),
-            path -> new FullPath(path).typedIn(choice.namespace()))
-        .withUnknownRecords(pause.recreatedUnknownRecords());
+            pause.secretIdsFrom(older));
+    return writes.stream()
+        .map(write ->
+            write
+                .difference()
+                .asChange(
+                    write.path(),
+                    Optional.ofNullable(access.get(write.path())),
+                    !write.inPause().isEmpty())
+                .noting(
+                    references
+                        .deadReferences()
+                        .getOrDefault(write.wanted().item().id(), List.of())))
+        .toList();
   }
 
-  private Map<String, String> findObstacles(List<PlannedWrite> writes, PauseContent pause)
+  private List<Skip> findObstacles(List<PlannedWrite> writes, PauseContent pause)
       throws IOException, InterruptedException {
     List<IdentityChange> identities = new ArrayList<>();
     Set<String> replaced = new HashSet<>();
@@ -115,15 +140,14 @@ public final class UndoPlanner {
       }
     }
     OwnToken token = new OwnToken(cluster, identities, method -> revoking.contains(method.uuid()));
-    return Obstacles.find(cluster, pause, choice.namespace(), token, replaced::contains);
+    return Obstacles.find(cluster, pause, token, replaced::contains);
   }
 
   private List<PlannedWrite> route(List<Wanted> wanted, IdIndexes ids)
       throws IOException, InterruptedException {
     EngineRoute engines = new EngineRoute(older, cluster.engines(), choice, ids);
-    ItemRoute items = new ItemRoute(cluster.engines(), states, choice.namespace());
-    IdentityRecords records =
-        new IdentityRecords(older, cluster.engines(), wanted, choice.namespace());
+    ItemRoute items = new ItemRoute(cluster.engines(), states);
+    IdentityRecords records = new IdentityRecords(older, cluster.engines(), wanted);
     IdentityRemarks remarks =
         new IdentityRemarks(
             states, new RecordNames(older.snapshot()), new RecordNames(cluster.snapshot()));
@@ -146,17 +170,15 @@ public final class UndoPlanner {
   }
 
   private static PlannedWrite plan(
-      Wanted.EntityOrGroup write, IdentityRecords records, IdentityRemarks texts) {
-    List<String> remarks =
-        new ArrayList<>(write.expected().isEmpty() ? List.of("with its old ID") : List.of());
-    remarks.addAll(texts.of(write));
+      Wanted.EntityOrGroup write, IdentityRecords records, IdentityRemarks remarks) {
+    Difference difference =
+        remarks
+            .of(write)
+            .plus(
+                Difference.State.MISSING,
+                write.expected().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of());
     return new PlannedWrite(
-        write,
-        write.expected().isEmpty(),
-        remarks,
-        records.inPause(write),
-        IdentityRecords.referencesOf(List.of(write)),
-        List.of());
+        write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
   }
 
   /** The result has the IDs of the items in the place of their paths. */
@@ -167,43 +189,28 @@ public final class UndoPlanner {
         .filter(write -> !write.references().isEmpty())
         .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
 
-    return ReferenceCheck.run(
-        changes,
-        ids,
-        Optional.empty(),
-        new ReferenceCheck.Wording(
-            path -> new FullPath(path).typedIn(choice.namespace()), _ -> "with its old ID"));
+    return ReferenceCheck.run(changes, ids, Optional.empty());
   }
 
-  private List<Leftover> findRefusals(List<PlannedWrite> writes, ReferenceCheck.Result references)
-      throws IOException {
+  /** Returns them by the IDs of their items. */
+  private Map<String, Skip> findRefusals(
+      List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
     List<String> locked = Namespace.lockedIn(cluster.snapshot());
-    List<Leftover> refusals = new ArrayList<>();
+    Map<String, Skip> refusals = new HashMap<>();
     for (PlannedWrite write : writes) {
       ItemRef item = write.wanted().item();
       String namespace = FullPath.prefixOf(write.wanted().namespace());
       Optional<String> lock = locked.stream().filter(namespace::startsWith).findFirst();
-      String reference = references.refusals().get(item.id());
-      if (lock.isPresent()) {
-        refusals.add(new Leftover(item, Reason.NAMESPACE_LOCKED, List.of(lock.get())));
-      } else if (!write.refusals().isEmpty()) {
-        refusals.add(new Leftover(item, Reason.REFUSED, write.refusals()));
-      } else if (reference != null) {
-        refusals.add(new Leftover(item, Reason.REFUSED, List.of(reference)));
+      List<Note> reasons =
+          lock.map(path -> List.of(Reason.NAMESPACE_LOCKED.about(new FullPath(path))))
+              .orElse(write.difference().problems());
+      if (reasons.isEmpty()) {
+        reasons = references.refusals().getOrDefault(item.id(), List.of());
+      }
+      if (!reasons.isEmpty()) {
+        refusals.put(item.id(), new Skip(item.path(), Skip.Category.FAILED, reasons));
       }
     }
     return refusals;
-  }
-
-  private static Map<FullPath, List<String>> findWarnings(
-      List<PlannedWrite> writes, ReferenceCheck.Result references) {
-    Map<FullPath, List<String>> warnings = new HashMap<>();
-    for (PlannedWrite write : writes) {
-      List<String> dead = references.deadReferences().get(write.wanted().item().id());
-      if (dead != null) {
-        warnings.put(write.path(), dead);
-      }
-    }
-    return warnings;
   }
 }

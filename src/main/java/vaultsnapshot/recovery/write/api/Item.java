@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.write.api;
 
 import java.io.IOException;
 import java.util.List;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
@@ -34,7 +35,7 @@ public record Item(String name, Comparer comparer, Content<Difference> inNewEngi
   }
 
   /** Returns the item with fields that the snapshot alone shows to be lost. */
-  public Item losing(Content<List<String>> fields) {
+  public Item losing(Content<List<Note>> fields) {
     return new Item(
         name,
         target -> {

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
@@ -66,7 +67,7 @@ public final class JsonItem {
       Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
     if (live.isEmpty()) {
       return new LiveComparison(
-          Difference.MISSING,
+          Difference.MISSING.changing(State.MISSING, FieldDiffs.ofCreated(fields, wanted)),
           ReferenceChange.between(Set.of(), Ids.in(wanted)),
           () -> write.accept(wanted.deepCopy()));
     }
@@ -78,12 +79,12 @@ public final class JsonItem {
 
   public Difference differenceTo(JsonObject live, State whenDifferent) {
     JsonObject known = knownTo(live);
-    List<String> steps = fields.between(live, known).stream().map(FieldChange::asStep).toList();
+
     List<JsonElement> replaced =
         fields.differing(live, known).stream().map(name -> fields.valueOf(live, name)).toList();
-    return Difference.ofChanges(whenDifferent, steps)
+    return Difference.ofFields(whenDifferent, FieldDiffs.between(fields, live, known))
         .seeing(replaced)
-        .losing(fields.differing(wanted, known));
+        .losing(Omission.UNSUPPORTED_FIELDS.ifAny(fields.differing(wanted, known)));
   }
 
   /** Returns only the fields that differ, for an API that keeps the others. */

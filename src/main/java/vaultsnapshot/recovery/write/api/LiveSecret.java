@@ -10,6 +10,13 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.write.compare.Difference;
@@ -66,16 +73,14 @@ public final class LiveSecret {
       throws IOException, InterruptedException {
     Optional<JsonElement> value = readValue(wanted);
     Difference settings = compareSettings(wanted.settings());
-    Difference difference =
-        compareValue(wanted, value, named, advises).seeing(settings.seen()).losing(settings.lost());
+    Difference difference = compareValue(wanted, value, named, advises).losing(settings.lost());
+    if (hasMetadata()) {
+      difference = difference.seeing(List.of(settings.seen(), versions.current()));
+    }
     // Versions have the same numbers only in the same secret.
     List<Long> destroyed = versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
     if (named && !destroyed.isEmpty()) {
-      difference =
-          difference.losing(
-              List.of(
-                  "its destroyed versions %s (to copy one, add --secret-version and --to)"
-                      .formatted(destroyed)));
+      difference = difference.losing(List.of(Reason.DESTROYED_VERSIONS.listing(destroyed)));
     }
     return new LiveComparison(difference, () -> write(wanted, value));
   }
@@ -84,11 +89,11 @@ public final class LiveSecret {
    * Compares it with a secret that has settings, but never had a version. A present value stays.
    */
   public LiveComparison compareWithoutValue(JsonObject settings) {
-    List<String> warning = limitsWith(settings).destruction(versions.count()).stream().toList();
+    List<Note> warning = limitsWith(settings).destruction(versions.count()).stream().toList();
     return new LiveComparison(
         hasMetadata()
             ? compareSettings(settings).plus(State.DIFFERENT, warning)
-            : Difference.of(State.MISSING, List.of(SecretLimits.ONLY_METADATA)),
+            : Difference.of(State.MISSING, List.of(SideEffect.METADATA_ONLY.note())),
         () -> write(settings, Optional.empty()));
   }
 
@@ -127,49 +132,45 @@ public final class LiveSecret {
 
   private Difference compareValue(
       KvSecret wanted, Optional<JsonElement> value, boolean named, boolean advises) {
-    List<String> changes = new ArrayList<>();
-    if (metadata.isPresent()) {
-      changes.addAll(compareSettings(wanted.settings()).remarks());
-    }
+    List<FieldDiff> settings =
+        hasMetadata() ? compareSettings(wanted.settings()).fields() : List.of();
     SecretLimits limits = limitsWith(wanted.settings());
-    limits.destruction(versions.count()).ifPresent(changes::add);
+    List<Note> effects = new ArrayList<>(limits.destruction(versions.count()).stream().toList());
+    boolean keepsSettings = settings.isEmpty() && effects.isEmpty();
     if (hasValue(value, wanted)) {
-      Optional<String> end =
-          unwantedEnd(wanted).map(time -> "Vault will delete the current version at " + time);
-      if (end.isPresent() && changes.isEmpty() && limits.deletion().isPresent()) {
-        return Difference.of(State.SAME, List.of(end.get() + " (delete_version_after)"));
+      Optional<Instant> end = unwantedEnd(wanted);
+      if (end.isPresent() && keepsSettings && limits.deletion().isPresent()) {
+        return Difference.of(State.SAME, List.of(Omission.SCHEDULED_DELETION.note(end.get())));
       }
-      end.ifPresent(changes::add);
-      return Difference.ofChanges(State.DIFFERENT, changes);
+      end.ifPresent(_ -> effects.add(SideEffect.REPLACES_EXPIRING_VERSION.note()));
+      return Difference.ofFields(State.DIFFERENT, settings).plus(State.DIFFERENT, effects);
     }
     // These commands leave the settings as they are.
-    if (named && advises && changes.isEmpty()) {
-      Optional<String> advice = versionOf(wanted).flatMap(this::adviceFor);
+    if (named && advises && keepsSettings) {
+      Optional<Note> advice = versionOf(wanted).flatMap(this::adviceFor);
       if (advice.isPresent()) {
         return Difference.because(advice.get());
       }
     }
-    limits.deletion().ifPresent(changes::add);
+    limits.deletion().ifPresent(effects::add);
     long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
     if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
-      changes.add("version %d comes back as version 1".formatted(number));
+      effects.add(SideEffect.RENUMBERED.note(number));
     }
     if (value.isEmpty()) {
-      return Difference.of(State.MISSING, changes).seeing(versions.current());
+      return Difference.of(State.MISSING, effects).changing(State.MISSING, settings);
     }
     JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
-    changes.addAll(
-        SecretLimits.changedEntries(entries.asMap(), wanted.data().asMap(), this::isSame));
-    if (!engine.isVersioned() || limits.keepsOneVersion()) {
-      changes.add(SecretLimits.LOSES_VALUE);
-      return Difference.of(State.LOSES_VALUE, changes)
-          .seeing(value.get())
-          .seeing(versions.current());
-    }
-    changes.add(
-        "to undo this later, run: vault kv rollback -version=%d %s"
-            .formatted(versions.current(), quotedPath()));
-    return Difference.of(State.DIFFERENT, changes).seeing(value.get());
+    boolean losesValue = !engine.isVersioned() || limits.keepsOneVersion();
+    effects.add(
+        losesValue
+            ? SideEffect.LOSES_VALUE.note()
+            : SideEffect.KEEPS_VERSION.note(versions.current()));
+    State state = losesValue ? State.LOSES_VALUE : State.DIFFERENT;
+    return Difference.of(state, effects)
+        .changing(state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), this::isSame))
+        .changing(state, settings)
+        .seeing(value.get());
   }
 
   /** Returns when Vault will delete the present version, if the snapshot's version had no end. */
@@ -242,7 +243,7 @@ public final class LiveSecret {
    *
    * @param version the version that the user wants instead of the newest
    */
-  public Optional<String> adviceFor(Instant time, Optional<Long> version) {
+  public Optional<Note> adviceFor(Instant time, Optional<Long> version) {
     return version
         .or(() -> versions.newestAt(time))
         .filter(number -> versions.existedAt(number, time))
@@ -250,7 +251,7 @@ public final class LiveSecret {
   }
 
   /** Returns how to make a version current that Vault still has, if it isn't. */
-  private Optional<String> adviceFor(long version) {
+  private Optional<Note> adviceFor(long version) {
     if (versions.isDestroyed(version)) {
       return Optional.empty();
     }
@@ -263,12 +264,7 @@ public final class LiveSecret {
       // Vault would delete the version again, and its commands don't say so.
       return Optional.empty();
     }
-    return Optional.of(
-        "Vault still has version %s, which has this value. Nothing was changed. To make it current, run:%s%s"
-            .formatted(
-                version,
-                undelete ? "\nvault kv undelete -versions=" + version + " " + quotedPath() : "",
-                rollback ? "\nvault kv rollback -version=" + version + " " + quotedPath() : ""));
+    return Optional.of(Problem.VERSION_STILL_HELD.note(version, undelete, rollback));
   }
 
   /**
@@ -329,9 +325,5 @@ public final class LiveSecret {
         "metadata_cas",
         Json.wholeNumber(metadata.orElse(NEW_METADATA), "current_metadata_version").orElse(0L));
     engine.api().write(engine.path() + "metadata/" + name, body, wanted);
-  }
-
-  private String quotedPath() {
-    return engine.api().arguments(engine.path() + name);
   }
 }

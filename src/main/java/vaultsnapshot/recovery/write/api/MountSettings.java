@@ -10,6 +10,9 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
@@ -43,9 +46,6 @@ public final class MountSettings {
           "running_plugin_version",
           "running_sha256");
 
-  public static final String UNREAD =
-      "maybe some of its tuning (your token may not read all of that)";
-
   private static final List<String> LIFETIMES = List.of("default_lease_ttl", "max_lease_ttl");
   private static final String LOCKOUT = "user_lockout_config";
 
@@ -63,7 +63,10 @@ public final class MountSettings {
           LiveEngine now = LiveEngine.find(live.api(), live.path()).orElse(live);
           return compare(stored, now, live.exists() ? State.LOSES_VALUE : State.MISSING);
         },
-        () -> Difference.MISSING.losing(StoredFields.otherThan(KNOWN, stored.description())));
+        () ->
+            Difference.MISSING.losing(
+                Omission.UNSUPPORTED_FIELDS.ifAny(
+                    StoredFields.otherThan(KNOWN, stored.description()))));
   }
 
   /** Returns the item below {@code sys/} that {@code diff} shows for an engine's settings. */
@@ -76,9 +79,7 @@ public final class MountSettings {
           if (live.kind().equals(engine.mount().kind()) || !engine.mount().hasUserData()) {
             return comparison;
           }
-          String problem =
-              "It was %s, and is %s now. Vault can't change that back."
-                  .formatted(engine.mount().kind(), live.kind());
+          Note problem = Problem.MOUNT_TYPE_CHANGED.note(engine.mount().kind(), live.kind());
           return comparison.with(comparison.difference().failing(List.of(problem)));
         });
   }
@@ -122,7 +123,7 @@ public final class MountSettings {
     JsonItem item = new JsonItem(wanted, fields).omitting(wanted.keySet());
     return new LiveComparison(
         item.differenceTo(live, whenDifferent)
-            .losing(exact.isEmpty() ? List.of(UNREAD) : List.of()),
+            .losing(exact.isEmpty() ? List.of(Omission.UNREADABLE_TUNING.note()) : List.of()),
         () -> engine.api().write("sys/" + nameOf(engine.path()), body(item.changesTo(live), live)));
   }
 

@@ -12,12 +12,13 @@ import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.products.ProductOptions;
 import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.items.Upgrades;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
-import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 
@@ -58,7 +59,8 @@ public record Policies(LiveEngine system, Products products) {
         JsonObject stored = policy.getValue();
         receiver.accept(
             new Item(name, target -> compareStored(target, stored))
-                .losing(() -> StoredFields.otherThan(KNOWN, stored))
+                .losing(
+                    () -> Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, stored)))
                 .losing(() -> products.lostOptions(ProductOptions.POLICY, stored)));
       }
     }
@@ -121,11 +123,14 @@ public record Policies(LiveEngine system, Products products) {
     }
     // The API replaces all fields of a policy.
     LiveComparison comparison =
-        new JsonItem(wanted, Fields.ofApi().ignores("name version modified"))
+        new JsonItem(wanted, Fields.ofApi().withDocument("policy").ignores("name version modified"))
             .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
     Optional<String> end = Json.text(wanted, EXPIRATION);
     return live.isEmpty() && end.isPresent()
-        ? comparison.with(Difference.of(State.MISSING, List.of("it expires at " + end.get())))
+        ? comparison.with(
+            comparison
+                .difference()
+                .plus(State.MISSING, List.of(SideEffect.EXPIRES_AT.note(end.get()))))
         : comparison;
   }
 }

@@ -3,12 +3,11 @@ package vaultsnapshot.recovery.write.api;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.SideEffect;
 
 /**
  * The settings that decide which versions of a KV secret survive a write, for both commands. The
@@ -19,15 +18,12 @@ import vaultsnapshot.core.text.Json;
  * @param engine the settings of its engine at the time of the write
  */
 public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject engine) {
-  public static final String LOSES_VALUE = "this can't be undone";
-
-  public static final String ONLY_METADATA = "only its metadata, because it had no version";
 
   private static final long DEFAULT_VERSIONS = 10;
 
   /** Says after which time Vault deletes a new version. */
-  public Optional<String> deletion() {
-    return shorterLifetime(wanted, engine).map("Vault will delete it after "::concat);
+  public Optional<Note> deletion() {
+    return shorterLifetime(wanted, engine).map(SideEffect.DELETED_AFTER::note);
   }
 
   /** Returns after which time Vault deletes a new version of a secret with these settings. */
@@ -52,8 +48,8 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
   }
 
   /** Says if the wanted limit is lower than the number of versions that the secret has. */
-  public Optional<String> destruction(int versions) {
-    return Optional.of("with this limit, the next write destroys older versions")
+  public Optional<Note> destruction(int versions) {
+    return Optional.of(SideEffect.DESTROYS_VERSIONS.note())
         .filter(_ -> limitWith(wanted) != limitWith(present) && versions > limitWith(wanted));
   }
 
@@ -69,22 +65,6 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
             .max()
             .orElse(0);
     return limit == 0 ? DEFAULT_VERSIONS : limit;
-  }
-
-  /** Names the entries of a value that a write changes. Unlike settings, none of them is unset. */
-  public static <T> List<String> changedEntries(
-      Map<String, T> now, Map<String, T> old, BiPredicate<T, T> isSame) {
-    return Stream.concat(now.keySet().stream(), old.keySet().stream())
-        .distinct()
-        .sorted()
-        .filter(name ->
-            !now.containsKey(name)
-                || !old.containsKey(name)
-                || !isSame.test(now.get(name), old.get(name)))
-        .map(name ->
-            (!now.containsKey(name) ? "add " : old.containsKey(name) ? "change " : "remove ")
-                + name)
-        .toList();
   }
 
   /** Leaves out the cluster's data. */

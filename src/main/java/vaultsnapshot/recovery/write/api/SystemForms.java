@@ -33,7 +33,10 @@ public final class SystemForms {
     // Only Vault's password policies have it.
     List<String> optional = products.toOpenBao() ? List.of() : List.of("entropy_source");
     return compare(
-        system, name, new JsonItem(stored, Fields.ofApi()).omitting(optional), system.read(name));
+        system,
+        name,
+        new JsonItem(stored, Fields.ofApi().withDocument("policy")).omitting(optional),
+        system.read(name));
   }
 
   /**

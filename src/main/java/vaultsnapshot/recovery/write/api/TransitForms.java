@@ -12,6 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.compare.ApiLimits;
@@ -37,7 +41,7 @@ public final class TransitForms {
           SOFT_DELETED);
 
   public static final Difference MISSING =
-      Difference.MISSING.losing(List.of(Difference.NEWER_VERSIONS));
+      Difference.MISSING.losing(List.of(Omission.NEWER_KEY_VERSIONS.note()));
 
   private TransitForms() {}
 
@@ -54,25 +58,22 @@ public final class TransitForms {
     }
     JsonObject policy = policyOf(backup);
     if (!hasVersionsOf(engine, target, found.get(), policy)) {
-      return LiveComparison.of(
-          Difference.because(
-              "It was created again, trimmed or set back, so Vault has another key with this name. To get the old one under another name, use 'recover' with --to. To put it in the present one's place, use --old-credentials for this path: 'undo' keeps the present key under another name, 'recover' deletes it for good."));
+      return LiveComparison.of(Difference.because(Problem.DIFFERENT_KEY.note()));
     }
     JsonObject live = settings(found.get());
     JsonObject wanted = settings(policy);
     wanted.asMap().computeIfPresent("auto_rotate_period", (_, period) -> Mount.seconds(period));
-    List<String> problems = new ArrayList<>();
+    List<Note> problems = new ArrayList<>();
     for (String flag : ApiLimits.toSwitchOff(policy, live)) {
       wanted.addProperty(flag, true);
-      problems.add(
-          "Vault's API can't turn %s off again. With --exact, a pause does it.".formatted(flag));
+      problems.add(Problem.NEEDS_EXACT.note(flag));
     }
     // Products names the fields that the other product lacks.
     wanted.keySet().retainAll(live.keySet());
     JsonItem item = new JsonItem(wanted, Fields.ofApi());
     Difference difference = item.differenceTo(live, State.DIFFERENT).failing(problems);
     if (number(found.get(), "latest_version") > number(policy, "latest_version")) {
-      difference = difference.losing(List.of(Difference.keptCredentials("latest_version")));
+      difference = difference.losing(List.of(Reason.KEPT_CREDENTIALS.note("latest_version")));
     }
     return new LiveComparison(difference, () -> configure(engine, target, item.changesTo(live)));
   }

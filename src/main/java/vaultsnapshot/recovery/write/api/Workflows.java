@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.Difference.State;
@@ -20,7 +22,7 @@ public record Workflows(LiveEngine system, Products products) {
   LiveComparison compare(String target, JsonObject stored)
       throws IOException, InterruptedException {
     if (!products.toOpenBao()) {
-      return LiveComparison.of(Difference.because("Only OpenBao has workflows."));
+      return LiveComparison.of(Difference.because(Problem.NEEDS_OPENBAO.note()));
     }
     Optional<JsonObject> live = system.read(target);
     JsonObject wanted = stored.deepCopy();
@@ -33,7 +35,7 @@ public record Workflows(LiveEngine system, Products products) {
         new JsonItem(wanted, Fields.ofApi().ignores("path " + VERSION))
             .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
     return live.isEmpty() && Json.flag(wanted, "allow_unauthenticated").orElse(false)
-        ? comparison.with(Difference.of(State.MISSING, List.of("it may run without a login")))
+        ? comparison.with(Difference.of(State.MISSING, List.of(SideEffect.UNAUTHENTICATED.note())))
         : comparison;
   }
 }

@@ -5,32 +5,39 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /**
  * How an item of a snapshot differs from the live cluster. Contains no secrets.
  *
  * @param state what follows from it
  * @param seen a hash of what Vault has now, so that a later change is noticed
- * @param remarks what changes, or what to know before; for {@link State#FINAL}, why
+ * @param remarks what else the write does; for {@link State#FINAL}, why
  * @param lost what stays as it is on purpose, or doesn't exist in this cluster
  * @param problems what should come back or work, and won't. The command then fails
  */
 public record Difference(
     State state,
     long seen,
-    List<String> remarks,
-    List<String> lost,
-    List<String> problems,
+    List<FieldDiff> fields,
+    List<Note> remarks,
+    List<Note> lost,
+    List<Note> problems,
     Set<Mark> marks) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
-
-  /** What a deleted transit key comes back without. */
-  public static final String NEWER_VERSIONS = "any versions that the key got after the snapshot";
 
   public enum State {
     /** Vault doesn't have the item. */
@@ -49,51 +56,66 @@ public record Difference(
   public enum Mark {
     /** Vault has another item with its name. */
     CREATED_AGAIN,
+    /** The write deletes it, so that its original can return. */
+    DELETES,
     /** It has another ID afterwards, and a pause would bring the old one back. */
-    NEW_ID,
-    /** It is an unrecognized record, and is refused because its own path wasn't typed. */
-    UNKNOWN_RECORD,
-    /** It is refused, because Vault would lose its present value. */
-    NEEDS_OVERWRITE
+    NEW_ID
   }
 
-  public static Difference of(State state, List<String> remarks) {
-    return new Difference(state, 0, List.copyOf(remarks), List.of(), List.of(), Set.of());
+  public static Difference of(State state, List<Note> remarks) {
+    return new Difference(
+        state, 0, List.of(), List.copyOf(remarks), List.of(), List.of(), Set.of());
   }
 
   /** Returns the difference of an item that exists. Without changes, it is the same. */
-  public static Difference ofChanges(State whenDifferent, List<String> changes) {
+  public static Difference ofChanges(State whenDifferent, List<Note> changes) {
     return changes.isEmpty() ? SAME : of(whenDifferent, changes);
   }
 
-  public static Difference because(String reason) {
+  public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
+    return SAME.changing(whenDifferent, fields);
+  }
+
+  public static Difference because(Note reason) {
     return of(State.FINAL, List.of(reason));
   }
 
-  /** Names credentials that differ from the old ones, and stay. */
-  public static String keptCredentials(String names) {
-    return "its old %s (the present one stays; only if that is damaged, use --old-credentials for this path)"
-        .formatted(names);
+  /** Adds fields that the write changes. */
+  public Difference changing(State whenDifferent, List<FieldDiff> more) {
+    return more.isEmpty()
+        ? this
+        : new Difference(
+            state == State.SAME ? whenDifferent : state,
+            seen,
+            join(fields, more),
+            remarks,
+            lost,
+            problems,
+            marks);
   }
 
-  public Difference losing(List<String> parts) {
-    return new Difference(state, seen, remarks, join(lost, parts), problems, marks);
+  public Difference losing(List<Note> parts) {
+    return new Difference(state, seen, fields, remarks, join(lost, parts), problems, marks);
   }
 
-  public Difference failing(List<String> reasons) {
-    return new Difference(state, seen, remarks, lost, join(problems, reasons), marks);
+  public Difference withoutLosses() {
+    return new Difference(state, seen, fields, remarks, List.of(), problems, marks);
+  }
+
+  public Difference failing(List<Note> reasons) {
+    return new Difference(state, seen, fields, remarks, lost, join(problems, reasons), marks);
   }
 
   /** Adds changes to those of an item that exists. */
-  public Difference plus(State whenDifferent, List<String> changes) {
+  public Difference plus(State whenDifferent, List<Note> changes) {
     State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
-    return new Difference(joined, seen, join(remarks, changes), lost, problems, marks);
+    return new Difference(joined, seen, fields, join(remarks, changes), lost, problems, marks);
   }
 
   public Difference marked(Mark mark) {
     Set<Mark> all = EnumSet.of(mark);
     all.addAll(marks);
-    return new Difference(state, seen, remarks, lost, problems, all);
+    return new Difference(state, seen, fields, remarks, lost, problems, all);
   }
 
   /**
@@ -105,7 +127,13 @@ public record Difference(
       return marked(Mark.CREATED_AGAIN);
     }
     return new Difference(
-            state, seen, join(List.of("created again"), remarks), lost, problems, marks)
+            state,
+            seen,
+            fields,
+            join(List.of(SideEffect.RECREATED.note()), remarks),
+            lost,
+            problems,
+            marks)
         .marked(Mark.CREATED_AGAIN);
   }
 
@@ -115,15 +143,54 @@ public record Difference(
       return this;
     }
     byte[] hash = Sha256.newDigest().digest((seen + " " + live).getBytes(UTF_8));
-    return new Difference(state, ByteBuffer.wrap(hash).getLong(), remarks, lost, problems, marks);
+    return new Difference(
+        state, ByteBuffer.wrap(hash).getLong(), fields, remarks, lost, problems, marks);
   }
 
   /** Returns whether writing now does what a plan with the other difference has shown. */
   public boolean isAsIn(Difference planned) {
-    return state == planned.state && seen == planned.seen && remarks.equals(planned.remarks);
+    return state == planned.state
+        && seen == planned.seen
+        && fields.equals(planned.fields)
+        && remarks.equals(planned.remarks);
   }
 
-  private static List<String> join(List<String> first, List<String> second) {
+  public boolean has(Note.Code remark) {
+    return remarks.stream().anyMatch(note -> note.is(remark));
+  }
+
+  /** Returns the write as a plan lists it. */
+  public PlannedChange asChange(FullPath path, Optional<AccessChange> access, boolean pause) {
+    return new PlannedChange(
+        path,
+        action(),
+        fields,
+        lost.isEmpty() ? remarks : join(remarks, lost),
+        has(SideEffect.UNRECOGNIZED_RECORD) ? Optional.of(AccessChange.PLAIN) : access,
+        pause,
+        List.of(),
+        seen);
+  }
+
+  private PlannedChange.Action action() {
+    if (has(SideEffect.MOVES_MOUNT)) {
+      return PlannedChange.Action.MOVE;
+    }
+    if (marks.contains(Mark.DELETES)) {
+      return PlannedChange.Action.DELETE;
+    }
+    if (has(SideEffect.RECREATED)
+        && lost.stream()
+            .noneMatch(note ->
+                note.is(Reason.KEPT_CREDENTIALS)
+                    || note.is(Omission.ID_OF_COPY)
+                    || note.is(Omission.ID_IN_OTHER_CLUSTER))) {
+      return PlannedChange.Action.REPLACE;
+    }
+    return state == State.MISSING ? PlannedChange.Action.CREATE : PlannedChange.Action.UPDATE;
+  }
+
+  private static <T> List<T> join(List<T> first, List<T> second) {
     return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 }

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.write.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,9 +16,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
@@ -37,10 +47,6 @@ import vaultsnapshot.recovery.write.references.ReferenceIndex;
  * told otherwise, because clients and other systems know only those.
  */
 public final class RecordComparison {
-  public static final String ROLE_ID_TAKEN =
-      "Another role has its role ID now. Give that one another role ID first.";
-
-  private static final String ROTATED = "its password is rotated afterwards";
 
   private final Optional<StoredItem> old;
   private final Optional<StoredItem> now;
@@ -62,13 +68,24 @@ public final class RecordComparison {
     this.hasOldCredentials =
         oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
     if (old.isEmpty()) {
-      difference = replace(List.of("set it back to the defaults"));
+      difference =
+          replace(
+              FieldDiffs.between(
+                  now.orElseThrow().source().type().fields(),
+                  now.orElseThrow().fields(),
+                  Json.of()),
+              List.of(SideEffect.RESETS_TO_DEFAULTS.note()));
     } else if (exists()) {
       difference = compare(old.get(), now.orElseThrow());
     } else {
       wanted.putAll(old.get().records());
       difference =
-          old.get().isSettings() ? replace(List.of("change the defaults")) : missing(old.get());
+          old.get().isSettings()
+              ? replace(
+                  FieldDiffs.between(
+                      old.get().source().type().fields(), Json.of(), old.get().fields()),
+                  List.of(SideEffect.REPLACES_DEFAULTS.note()))
+              : missing(old.get());
     }
   }
 
@@ -77,7 +94,20 @@ public final class RecordComparison {
   }
 
   public Difference difference() {
-    return difference;
+    if (!exists()) {
+      return difference;
+    }
+    // A rotation doesn't outdate a plan that leaves the credentials alone.
+    StoredItem current = now.orElseThrow();
+    Fields rules = current.source().type().fields();
+    Map<String, JsonElement> replaced = new TreeMap<>(current.fields().asMap());
+    replaced
+        .keySet()
+        .removeIf(field ->
+            rules.credentials().contains(field)
+                ? !hasOldCredentials
+                : rules.ignored().contains(field));
+    return difference.seeing(current.id() + replaced);
   }
 
   public boolean hasOldCredentials() {
@@ -87,9 +117,9 @@ public final class RecordComparison {
   /**
    * Keeps the present item under another name.
    *
-   * @param shownPath its path afterwards
+   * @param newPath its path afterwards
    */
-  public void keepPresentAs(String name, String shownPath) throws IOException {
+  public void keepPresentAs(String name, FullPath newPath) throws IOException {
     StoredItem present = now.orElseThrow();
     String oldName = present.path().substring(present.path().lastIndexOf('/') + 1);
     for (Map.Entry<String, byte[]> record : present.records().entrySet()) {
@@ -105,12 +135,9 @@ public final class RecordComparison {
       wanted.put(
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
-    String use =
-        present.source().isTransitKey()
-            ? ", and what it has encrypted or signed needs that name"
-            : "";
+
     difference =
-        Difference.of(State.LOSES_VALUE, List.of("the present one is kept as " + shownPath + use))
+        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)))
             .createdAgain();
   }
 
@@ -186,28 +213,32 @@ public final class RecordComparison {
     }
     List<String> bound = hasOldCredentials ? List.of() : boundToPresentPassword(then, present);
     List<String> boundNames = bound.stream().map(Fields::apiName).toList();
-    List<String> changes =
-        new ArrayList<>(
-            comparison.settings().stream()
-                .filter(field -> !boundNames.contains(field.name()))
-                .map(FieldChange::asStep)
-                .toList());
+    Set<String> settingNames =
+        comparison.settings().stream()
+            .map(FieldChange::name)
+            .filter(name -> !boundNames.contains(name))
+            .collect(Collectors.toSet());
+    List<FieldDiff> fields =
+        FieldDiffs.between(presentPart.type().fields(), present.fields(), then.fields()).stream()
+            .filter(field -> settingNames.contains(field.name()))
+            .toList();
+    List<Note> changes = new ArrayList<>();
     if (hasOldCredentials && ItemComparison.isSetBack(then.main().orElseThrow(), presentPart)) {
       takeOldRecords(then, present);
-      changes.add("add the versions that only the snapshot has");
-      return replace(changes).marked(Difference.Mark.CREATED_AGAIN);
+      changes.add(SideEffect.ADDS_KEY_VERSIONS.note());
+      return replace(fields, changes).marked(Difference.Mark.CREATED_AGAIN);
     }
     Difference result;
     if (hasOldCredentials || presentPart.type().fields().credentials().isEmpty()) {
       takeOldRecords(then, present);
       changes.addAll(describeOldCredentials(then, present, credentials));
       if (!then.id().equals(present.id())) {
-        changes.add("it gets its old ID");
+        changes.add(SideEffect.ORIGINAL_ID.note());
       }
-      if (hasOldCredentials && !changes.isEmpty() && isStaticRole(then)) {
-        changes.add(ROTATED);
+      if (hasOldCredentials && !(fields.isEmpty() && changes.isEmpty()) && isStaticRole(then)) {
+        changes.add(SideEffect.ROTATES_PASSWORD.note());
       }
-      result = replace(changes);
+      result = replace(fields, changes);
     } else {
       JsonObject settings = withPresentCredentials(then, present, bound);
       List<String> erased =
@@ -215,29 +246,24 @@ public final class RecordComparison {
               .map(Fields::apiName)
               .toList();
       if (!erased.isEmpty()) {
-        changes.add("bring back its %s, which was erased".formatted(enumerate(erased)));
+        changes.add(SideEffect.REFILLS_CREDENTIALS.listing(erased));
         credentials.removeAll(erased);
       }
-      List<String> problems =
+      List<Note> problems =
           present.source().isTransitKey()
               ? TransitRecords.fitVersions(settings, present)
               : List.of();
       wanted.putAll(present.records());
       wanted.put(then.source().key(), bytes(settings));
-      result = replace(changes).failing(problems);
+      result = replace(fields, changes).failing(problems);
       if (!bound.isEmpty()) {
-        result =
-            result.failing(
-                List.of(
-                    "It keeps its present %s, because its present password or key wouldn't work otherwise. To bring back all of them, type its path, and add --overwrite --old-credentials."
-                        .formatted(enumerate(boundNames))));
+        result = result.failing(List.of(Problem.ACCOUNT_KEPT.listing(boundNames)));
       }
-      if (!credentials.isEmpty()) {
-        String names =
-            enumerate(credentials)
-                + (comparison.isCreatedAgain() ? ", because it was created again" : "");
-        result = result.losing(List.of(Difference.keptCredentials(names)));
+      // Without a write, nothing else would say that this is a different item.
+      if (result.state() == State.SAME && comparison.isCreatedAgain() && !credentials.isEmpty()) {
+        result = result.losing(List.of(SideEffect.RECREATED.note()));
       }
+      result = result.losing(Reason.KEPT_CREDENTIALS.ifAny(credentials));
     }
     return comparison.isCreatedAgain() ? result.createdAgain() : result;
   }
@@ -280,16 +306,17 @@ public final class RecordComparison {
     kept.forEach(key -> wanted.put(key, present.records().get(key)));
   }
 
-  private static List<String> describeOldCredentials(
+  private static List<Note> describeOldCredentials(
       StoredItem then, StoredItem present, List<String> credentials) {
-    List<String> remarks = new ArrayList<>();
+    List<Note> remarks = new ArrayList<>();
     if (!credentials.isEmpty()) {
       remarks.add(
-          "bring back the snapshot's %s, so that the present ones may stop working"
-              .formatted(enumerate(credentials)));
+          holdsKey(present)
+              ? SideEffect.DESTROYS_KEY.note()
+              : SideEffect.REPLACES_CREDENTIALS.listing(credentials));
     }
     if (!then.secretIdFolder().equals(present.secretIdFolder()) && present.secretIdCount() > 0) {
-      remarks.add("its present secret IDs (%d) stop working".formatted(present.secretIdCount()));
+      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(present.secretIdCount()));
     }
     return remarks;
   }
@@ -316,34 +343,37 @@ public final class RecordComparison {
     return item.source().name().startsWith("static-role/");
   }
 
-  private static String enumerate(List<String> names) {
-    return names.size() == 1
-        ? names.getFirst()
-        : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
+  private static boolean holdsKey(StoredItem item) {
+    RecordType type = item.source().type();
+    return type.isKey()
+        || type.form() == RecordType.Form.OIDC_KEY
+        || item.source().name().equals("config/ca_private_key");
   }
 
-  private static Difference replace(List<String> changes) {
-    return Difference.ofChanges(State.LOSES_VALUE, changes);
+  private static Difference replace(List<FieldDiff> fields, List<Note> changes) {
+    return Difference.ofFields(State.LOSES_VALUE, fields).plus(State.LOSES_VALUE, changes);
   }
 
   /** Says what can have happened to the credentials between the snapshot and the deletion. */
   private static Difference missing(StoredItem item) {
     RecordType type = item.source().type();
-    List<String> remarks = new ArrayList<>();
-    if (item.secretIdCount() > 0) {
-      remarks.add(
-          "with its secret IDs (%d), also those that were destroyed or used up since"
-              .formatted(item.secretIdCount()));
+    List<Note> remarks = new ArrayList<>();
+    if (type.form() == RecordType.Form.UNKNOWN) {
+      remarks.add(SideEffect.UNRECOGNIZED_RECORD.note());
+    } else if (item.secretIdCount() > 0) {
+      remarks.add(SideEffect.WITH_SECRET_IDS.note(item.secretIdCount()));
     } else if (isStaticRole(item)) {
-      remarks.add(ROTATED);
+      remarks.add(SideEffect.ROTATES_PASSWORD.note());
     } else if (!type.fields().credentials().isEmpty()
         && type.form() != RecordType.Form.APP_ROLE
         && !type.isKey()) {
-      remarks.add("with its credentials from the snapshot, also if they were changed later");
+      remarks.add(SideEffect.WITH_CREDENTIALS.note());
     }
-    Difference missing = Difference.of(State.MISSING, remarks);
+    Difference missing =
+        Difference.of(State.MISSING, remarks)
+            .changing(State.MISSING, FieldDiffs.ofCreated(type.fields(), item.fields()));
     return item.source().isTransitKey()
-        ? missing.losing(List.of(Difference.NEWER_VERSIONS))
+        ? missing.losing(List.of(Omission.NEWER_KEY_VERSIONS.note()))
         : missing;
   }
 }

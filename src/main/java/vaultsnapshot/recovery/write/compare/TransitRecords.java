@@ -4,6 +4,8 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.items.RecordName;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -22,7 +24,7 @@ final class TransitRecords {
    * @param key is changed
    * @return what won't work
    */
-  static List<String> fitVersions(JsonObject key, StoredItem present) throws IOException {
+  static List<Note> fitVersions(JsonObject key, StoredItem present) throws IOException {
     long available = Json.wholeNumber(key, "min_available_version").orElse(0L);
     long wanted = Json.wholeNumber(key, OLDEST_USABLE).orElse(1L);
     long oldest = Math.max(wanted, available);
@@ -38,10 +40,6 @@ final class TransitRecords {
           .asMap()
           .putIfAbsent(Long.toString(version), archived.get((int) (version - available)));
     }
-    return oldest == wanted
-        ? List.of()
-        : List.of(
-            "Its versions before %d were trimmed, so what they have encrypted can't be read. To bring them back under another name, add --to with that name."
-                .formatted(oldest));
+    return oldest == wanted ? List.of() : List.of(Problem.KEY_TRIMMED.note(oldest));
   }
 }

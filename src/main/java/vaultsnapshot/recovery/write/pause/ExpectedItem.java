@@ -26,8 +26,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
  * @param apiPath with its namespace. Reading it changes nothing, and issues no credentials
  * @param wasMissing whether the cluster's snapshot didn't have its record before the pause
  */
-public record ExpectedItem(
-    String owner, boolean isInWholeEngine, String apiPath, boolean wasMissing) {
+public record ExpectedItem(String owner, String apiPath, boolean wasMissing) {
 
   /** Returns the items that have an API. Of a whole engine, it returns one of each kind. */
   static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, Engines present)
@@ -42,21 +41,20 @@ public record ExpectedItem(
         record
             .after()
             .flatMap(stored -> apiPath(name, stored))
-            .ifPresent(
-                path -> expected.add(new ExpectedItem(item.path(), false, path, wasMissing)));
+            .ifPresent(path -> expected.add(new ExpectedItem(item.path(), path, wasMissing)));
       }
       for (IdentityChange change : item.identities()) {
         change
             .after()
             .map(identity -> item.engine().fullPath() + identity.idPath())
-            .map(path -> new ExpectedItem(item.path(), false, path, change.before().isEmpty()))
+            .map(path -> new ExpectedItem(item.path(), path, change.before().isEmpty()))
             .ifPresent(expected::add);
       }
     }
     Engines oldEngines = new Engines(older);
     for (Engine engine : content.engines()) {
       for (String path : oneOfEachKind(oldEngines, engine, content.leftOut())) {
-        expected.add(new ExpectedItem(engine.fullPath(), true, path, false));
+        expected.add(new ExpectedItem(engine.fullPath(), path, false));
       }
     }
     return expected;

@@ -11,8 +11,6 @@ import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
-import vaultsnapshot.recovery.snapshot.items.ItemTable;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.write.compare.RecordComparison;
@@ -20,7 +18,7 @@ import vaultsnapshot.recovery.write.compare.RecordComparison;
 /**
  * An item whose records come back during the pause.
  *
- * @param path as the user types it
+ * @param path with its namespace
  * @param engine as it is now
  * @param name its main record's name below the engine
  * @param login the user's name or the role ID, which Vault locks out after failed logins
@@ -65,11 +63,6 @@ public record MergedItem(
 
   boolean isLibrary() {
     return StalePasswords.hasLibraries(engine.mount()) && name.startsWith(StalePasswords.LIBRARIES);
-  }
-
-  boolean recreatesUnknownRecord() {
-    return ItemTable.find(ItemTable.kindOf(engine.mount()), name).form() == RecordType.Form.UNKNOWN
-        && records.stream().anyMatch(record -> record.before().isEmpty());
   }
 
   /**

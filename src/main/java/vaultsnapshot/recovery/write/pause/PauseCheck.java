@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.Polling;
@@ -32,11 +31,8 @@ public record PauseCheck(
   /**
    * Unlocks users, rotates static roles and announces mounts. Then it asks for each item, mount and
    * node.
-   *
-   * @param show returns a complete path as the user types it
    */
-  public static PauseCheck after(
-      VaultSession before, PausePlan plan, ItemReadBack readBack, UnaryOperator<String> show)
+  public static PauseCheck after(VaultSession before, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
     VaultSession cluster = before.at(before.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
@@ -51,20 +47,20 @@ public record PauseCheck(
     for (Engine engine : plan.merge().movedAside()) {
       List<String> found = RestoredMount.announce(cluster.data(engine.namespace()), engine.mount());
       if (!found.isEmpty()) {
-        problems.put(show.apply(engine.fullPath()), found);
+        problems.put(engine.fullPath(), found);
       }
       expected.add(Standbys.Expected.of(engine));
     }
     for (Engine engine : plan.mounts()) {
       problems.put(
-          show.apply(engine.fullPath()),
+          engine.fullPath(),
           RestoredMount.activate(cluster.data(engine.namespace()), engine.mount()));
       expected.add(Standbys.Expected.of(engine));
     }
 
     ItemReadBack.Result read = readBack.finish(cluster);
     for (ExpectedItem item : plan.expected()) {
-      String owner = item.isInWholeEngine() ? show.apply(item.owner()) : item.owner();
+      String owner = item.owner();
       Optional.ofNullable(read.problems().get(item))
           // An earlier problem, such as a missing plugin, is the more likely cause.
           .filter(_ -> problems.getOrDefault(owner, List.of()).isEmpty())
@@ -100,10 +96,5 @@ public record PauseCheck(
       }
     }
     return expected;
-  }
-
-  public boolean isGood() {
-    return problems.values().stream().allMatch(List::isEmpty)
-        && standbys.stream().noneMatch(Standbys.Problem::answers);
   }
 }

@@ -62,13 +62,6 @@ public record PauseContent(
     return new SnapshotMerge.Changes(engines, leftOut, movedAside, all, identities());
   }
 
-  /**
-   * Returns the typed paths of the missing records that it recreates without knowing their meaning.
-   */
-  public List<String> recreatedUnknownRecords() {
-    return items.stream().filter(MergedItem::recreatesUnknownRecord).map(MergedItem::path).toList();
-  }
-
   List<RecordChange> records() {
     return Stream.concat(
             alongside.stream(), items.stream().flatMap(item -> item.records().stream()))

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
@@ -26,19 +27,14 @@ public final class RestoredMount {
   /**
    * Says if the cluster no longer has a mount's plugin, because it might not start with that mount.
    */
-  public static Optional<String> findMissingPlugin(PluginCatalog plugins, Mount mount) {
+  public static Optional<Note> findMissingPlugin(PluginCatalog plugins, Mount mount) {
     if (!plugins.isKnown()) {
-      return Optional.of(
-          "Your token may not list the cluster's plugins. Its policy needs: "
-              + PluginCatalog.POLICY);
+      return Optional.of(Problem.PLUGINS_UNREADABLE.note());
     }
     if (mount.isBuiltIn() || plugins.has(Plugin.of(mount))) {
       return Optional.empty();
     }
-    return Optional.of(
-        Printable.line(
-            "%s needs the plugin '%s'. Register it first."
-                .formatted(mount.path(), Plugin.of(mount).title())));
+    return Optional.of(Problem.PLUGIN_MISSING.note(Plugin.of(mount).title()));
   }
 
   /** Returns what doesn't work yet, and what to do about it. */

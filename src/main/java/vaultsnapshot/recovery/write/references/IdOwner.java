@@ -17,13 +17,4 @@ public record IdOwner(Kind kind, String path, Engine engine, String apiPath) {
     /** An MFA method, an issuer or a key. */
     OTHER
   }
-
-  /** Says what must be added to {@code recover} so that the item gets this ID back. */
-  public String advice() {
-    return switch (kind) {
-      case IDENTITY, OTHER -> "with --exact --overwrite";
-      case LOGIN_METHOD -> "as a whole";
-      case ROLE -> "with its old role ID (if the role exists, that needs --old-credentials)";
-    };
-  }
 }

@@ -53,6 +53,6 @@ final class SelectionTest {
     RecoveryRequest request =
         new RecoveryRequest(
             null, selection, selection, Selection.of(List.of()), Optional.empty(), Set.of());
-    return new Findings(request, () -> {});
+    return new Findings(request, Set.of(), () -> {});
   }
 }

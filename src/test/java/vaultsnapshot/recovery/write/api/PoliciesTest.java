@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
 final class PoliciesTest {
@@ -25,6 +26,6 @@ final class PoliciesTest {
 
     Item policy = items.getFirst();
     assertThat(policy.comparer().compare(policy.name()).difference().lost())
-        .containsExactly("FutureLimit");
+        .containsExactly(Omission.UNSUPPORTED_FIELDS.note("FutureLimit"));
   }
 }

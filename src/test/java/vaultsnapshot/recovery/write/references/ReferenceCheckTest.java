@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.Mount;
 
 /** The group {@code dev} had the ID {@code old}. Now it has {@code new}, which items may name. */
@@ -23,16 +26,18 @@ final class ReferenceCheckTest {
   @Test
   void workingReferenceIsNotReplacedByADeadOne() throws Exception {
     assertThat(check(Map.of("mfa", NAMES_OLD_ID_AGAIN), "mfa").refusals())
-        .hasEntrySatisfying("mfa", reason -> assertThat(reason).contains("also recover " + GROUP));
+        .containsEntry(
+            "mfa",
+            List.of(Problem.BREAKS_REFERENCE.about(new FullPath(GROUP), IdOwner.Kind.IDENTITY)));
   }
 
   @Test
   void idStaysWhileAnotherItemNamesIt() throws Exception {
-    Map<String, String> refusals =
+    Map<String, List<Note>> refusals =
         check(Map.of(GROUP, GETS_OLD_ID, "mfa", NAMES_OLD_ID_AGAIN), "mfa", "policy").refusals();
 
     assertThat(refusals).containsOnlyKeys(GROUP);
-    assertThat(refusals.get(GROUP)).contains("stay and name it: policy.");
+    assertThat(refusals.get(GROUP)).contains(Problem.ID_IN_USE.about(new FullPath("policy")));
   }
 
   @Test
@@ -48,9 +53,7 @@ final class ReferenceCheckTest {
 
     assertThat(result.refusals()).isEmpty();
     assertThat(result.deadReferences().get("mfa"))
-        .singleElement()
-        .asString()
-        .contains(GROUP, "applies to nobody");
+        .containsExactly(Problem.DEAD_REFERENCE.about(new FullPath(GROUP), IdOwner.Kind.IDENTITY));
   }
 
   private static ReferenceCheck.Result check(
@@ -70,9 +73,6 @@ final class ReferenceCheckTest {
           }
         };
     return ReferenceCheck.run(
-        changes,
-        id -> Optional.of(group).filter(_ -> id.equals("old")),
-        cluster,
-        new ReferenceCheck.Wording(path -> path, IdOwner::advice));
+        changes, id -> Optional.of(group).filter(_ -> id.equals("old")), cluster);
   }
 }

@@ -3,9 +3,12 @@ package vaultsnapshot.recovery.recover.online.item;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.write.api.Item;
 
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
@@ -28,9 +31,9 @@ public interface ApiItems {
     return List.of();
   }
 
-  /** Names what can't be recovered if the engine itself is gone, or returns an empty text. */
-  default String lostWithEngine() {
-    return "";
+  /** Says what can't be recovered if the engine itself is gone. */
+  default Optional<Notice> lostWithEngine() {
+    return Optional.empty();
   }
 
   /** Returns the names that {@link #read} skipped, because the snapshot marks them as deleted. */
@@ -43,7 +46,7 @@ public interface ApiItems {
    *
    * @throws ExplainedException if the user has probably meant another path
    */
-  default Map<String, String> explainAbsence(List<String> names) throws IOException {
+  default Map<String, Note> explainAbsence(List<String> names) throws IOException {
     return Map.of();
   }
 }

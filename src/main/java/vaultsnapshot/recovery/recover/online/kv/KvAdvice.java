@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.write.api.LiveEngine;
@@ -17,7 +18,7 @@ public final class KvAdvice {
    * Returns how to bring back a single secret's value at {@code time} with {@code vault}, if the
    * request is one for that.
    */
-  public static Optional<String> find(RecoveryRequest request, Instant time)
+  public static Optional<Note> find(RecoveryRequest request, Instant time)
       throws IOException, InterruptedException {
     List<WantedPath> paths = request.selection().paths();
     WantedPath wanted = paths.getFirst();

@@ -12,12 +12,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
-import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
+import vaultsnapshot.recovery.recover.plan.Findings;
 import vaultsnapshot.recovery.snapshot.Content;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
@@ -43,7 +46,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   private final JsonObject engineConfig;
 
   private final Set<String> deleted = new TreeSet<>();
-  private final Map<String, String> unreadable = new HashMap<>();
+  private final Map<String, Note> unreadable = new HashMap<>();
 
   /** The settings of the secrets that have nothing else, by their names. */
   private final Map<String, JsonObject> withoutVersions = new HashMap<>();
@@ -116,7 +119,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     Optional<Long> version = source.request.version();
     Optional<String> reason = KvSecrets.whyUnreadable(source.show(name), secret, version);
     if (reason.isPresent()) {
-      unreadable.put(name, reason.get());
+      unreadable.put(name, Problem.ERROR.note(reason.get()));
       return Optional.empty();
     }
     return Optional.of(secret.numberOf(version));
@@ -159,15 +162,12 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     if (source.live.exists() && source.isNamed(SETTINGS) && source.live.readConfig().isEmpty()) {
       return List.of();
     }
-    return List.of(
-        new Item(SETTINGS, item.comparer(), item.inNewEngine(), " (the engine's settings)"));
+    return List.of(new Item(SETTINGS, item.comparer(), item.inNewEngine(), Findings.TWIN));
   }
 
   @Override
-  public String lostWithEngine() {
-    return source.live.isVersioned()
-        ? "the older versions of its secrets, and without secrets that were deleted at that time"
-        : "";
+  public Optional<Notice> lostWithEngine() {
+    return Optional.of(Notice.WITHOUT_KV_HISTORY).filter(_ -> source.live.isVersioned());
   }
 
   @Override
@@ -176,21 +176,18 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
   }
 
   @Override
-  public Map<String, String> explainAbsence(List<String> names) throws IOException {
-    Map<String, String> reasons = new HashMap<>();
+  public Map<String, Note> explainAbsence(List<String> names) throws IOException {
+    Map<String, Note> reasons = new HashMap<>();
     List<String> unexplained = new ArrayList<>();
     for (String name : names) {
       boolean isFolder = name.isEmpty() || name.endsWith("/");
       long count = isFolder ? deleted.stream().filter(each -> each.startsWith(name)).count() : 0;
       if (count > 0) {
-        reasons.put(
-            name,
-            "%s has %s, and each was deleted before the snapshot was taken."
-                .formatted(source.show(name), Amounts.count(count, "secret")));
+        reasons.put(name, Problem.ONLY_DELETED_SECRETS.note(count));
       } else if (unreadable.containsKey(name)) {
         reasons.put(name, unreadable.get(name));
       } else {
-        reasons.put(name, KvSecrets.absence(source.show(name)));
+        reasons.put(name, Problem.NOT_IN_SNAPSHOT.note());
         unexplained.add(source.engine.mount().path() + name);
       }
     }

@@ -10,10 +10,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.Item;
@@ -36,7 +41,7 @@ final class CertificateAuthorities {
   private final LiveEngine live;
   private final Products products;
   private final Predicate<String> isSelected;
-  private final String shownEngine;
+  private final FullPath oldPath;
   private final PkiKeys keys;
 
   /** The snapshot's issuers by their IDs. */
@@ -54,23 +59,23 @@ final class CertificateAuthorities {
       LiveEngine live,
       Products products,
       Predicate<String> isSelected,
-      String shownEngine)
+      FullPath oldPath)
       throws IOException, InterruptedException {
     this.records = records;
     this.live = live;
     this.products = products;
     this.isSelected = isSelected;
-    this.shownEngine = shownEngine;
+    this.oldPath = oldPath;
     this.keys = new PkiKeys(live);
     for (Map.Entry<String, JsonObject> issuer :
         PkiItems.inFolder(records, "config/issuer/").entrySet()) {
-      String path = shownEngine + "issuer/" + issuer.getKey();
+      String path = oldPath.text() + "issuer/" + issuer.getKey();
       issuers.put(issuer.getKey(), StoredJson.read(path, issuer.getValue(), StoredIssuer.class));
     }
     if (issuers.isEmpty() && records.containsKey("config/ca_bundle")) {
       throw new ExplainedException(
           "The CA of %s is stored as before Vault 1.11, so it can't be recovered."
-              .formatted(shownEngine));
+              .formatted(oldPath.text()));
     }
     hasNoDefault = !live.exists() || text(liveDefaults(), "default").isEmpty();
   }
@@ -158,23 +163,20 @@ final class CertificateAuthorities {
     if (byId == null || !staysMissing(byId)) {
       return Difference.MISSING;
     }
-    return Difference.because(
-        "Its CA is missing. Recover it together with %s.".formatted(shownEngine + nameOf(byId)));
+    return Difference.because(Problem.ISSUER_MISSING.about(oldPath.resolve(nameOf(byId))));
   }
 
   /**
    * Vault accepts a role whatever its CA's name means today. A new default beside the old one is no
    * loss, because such roles are meant to follow it.
    */
-  List<String> lostCa(String reference) {
+  List<Note> lostCa(String reference) {
     StoredIssuer old =
         issuers.get(reference.equals("default") ? text(oldDefaults(), "default") : reference);
     for (StoredIssuer named : issuers.values()) {
       if (named.name().equals(Optional.of(reference))) {
         if (hasNamesake(named)) {
-          return List.of(
-              "its CA. Another CA now has the name %s, and will sign this role's certificates. To avoid that, rename the new CA, and recover the old one"
-                  .formatted(reference));
+          return List.of(Omission.ISSUER_REPLACED.note(reference));
         }
         old = named;
       }
@@ -182,9 +184,7 @@ final class CertificateAuthorities {
     if (old == null || !staysMissing(old)) {
       return List.of();
     }
-    return List.of(
-        "its CA. Also recover %s. Until then, the role can't issue certificates, or the engine's new default CA signs them"
-            .formatted(shownEngine + nameOf(old)));
+    return List.of(Omission.ISSUER_NOT_RECOVERED.about(oldPath.resolve(nameOf(old))));
   }
 
   private boolean staysMissing(StoredIssuer issuer) {
@@ -207,12 +207,10 @@ final class CertificateAuthorities {
     }
     if (staysMissing(issuer)) {
       return Difference.SAME.losing(
-          List.of("its default CA. Also recover " + shownEngine + nameOf(issuer)));
+          List.of(Omission.ISSUER_NOT_RECOVERED.about(oldPath.resolve(nameOf(issuer)))));
     }
     if (!liveId(issuer.id()).equals(Optional.of(text(present, "default")))) {
-      return Difference.of(
-              State.DIFFERENT,
-              List.of("another CA is the default now, and issues the certificates"))
+      return Difference.of(State.DIFFERENT, List.of(SideEffect.SETS_DEFAULT_ISSUER.note()))
           .seeing(text(present, "default"));
     }
     return new JsonItem(wantedDefaults(issuer), Fields.ofApi())
@@ -242,9 +240,7 @@ final class CertificateAuthorities {
   /** The same certificate without its key can't issue certificates, so the key is missing. */
   private Difference differenceOf(StoredIssuer issuer) throws IOException, InterruptedException {
     if (hasNamesake(issuer)) {
-      return Difference.because(
-          "It was created again: Vault has another CA with this name. Rename that one first: vault patch %s issuer_name=NEW_NAME"
-              .formatted(live.api().arguments(live.path() + nameOf(issuer))));
+      return Difference.because(Problem.ISSUER_NAME_IN_USE.note());
     }
     JsonObject present = liveIssuers.get(issuer.certificate());
     if (present == null) {
@@ -256,22 +252,22 @@ final class CertificateAuthorities {
     }
     boolean isRevoked = Json.flag(present, "revoked").orElse(false);
     if (isRevoked && !issuer.revoked().orElse(false)) {
-      return Difference.because("It was revoked since, and Vault can't undo that.");
+      return Difference.because(Problem.ISSUER_REVOKED.note());
     }
-    List<String> changes = new ArrayList<>();
+    List<FieldDiff> changes = new ArrayList<>();
     if (!liveChain(issuer).equals(Optional.of(Json.texts(present, "manual_chain")))) {
-      changes.add("change manual_chain");
+      changes.add(new FieldDiff.Sensitive("manual_chain", FieldDiff.Edit.CHANGE));
     }
     if (key.isPresent()) {
-      changes.addAll(keys.compareName(text(present, "key_id"), key.get()).remarks());
+      changes.addAll(keys.compareName(text(present, "key_id"), key.get()).fields());
     }
     if (!isRevoked && issuer.revoked().orElse(false)) {
-      changes.add("revoke it");
+      changes.add(new FieldDiff.Value("revoked", "false", "true"));
     }
     return issuer
         .asApiItem(recordOf(issuer), products.toOpenBao())
         .differenceTo(present, State.DIFFERENT)
-        .plus(State.DIFFERENT, changes);
+        .changing(State.DIFFERENT, changes);
   }
 
   /** Returns nothing if a CA of the chain is missing. */
@@ -281,15 +277,13 @@ final class CertificateAuthorities {
   }
 
   /** The live roles that name the old ID can't issue certificates. */
-  private List<String> lostId(StoredIssuer issuer) {
-    String roles =
+  private List<Note> lostId(StoredIssuer issuer) {
+    List<FullPath> roles =
         PkiItems.inFolder(records, "role/").entrySet().stream()
             .filter(role -> text(role.getValue(), "issuer").equals(issuer.id()))
-            .map(role -> "roles/" + role.getKey())
-            .collect(Collectors.joining(" "));
-    return roles.isEmpty() || !live.exists()
-        ? List.of()
-        : List.of("its old ID, so also recover the roles that name it: " + roles);
+            .map(role -> oldPath.resolve("roles/" + role.getKey()))
+            .toList();
+    return roles.isEmpty() || !live.exists() ? List.of() : List.of(Omission.ISSUER_ID.about(roles));
   }
 
   private void write(StoredIssuer issuer) throws IOException, InterruptedException {

@@ -5,14 +5,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Receiver;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.JsonItem;
@@ -37,7 +42,7 @@ public final class PkiItems implements ApiItems {
    * @param records those of the snapshot that match {@link #RECORDS}
    * @param wants is {@link OnlineEngine#wants}
    * @param selects is {@link OnlineEngine#selects}
-   * @param shownEngine the engine's path in the snapshot, as the user types it
+   * @param oldPath the engine's path in the snapshot
    */
   PkiItems(
       Map<String, JsonObject> records,
@@ -45,12 +50,12 @@ public final class PkiItems implements ApiItems {
       Products products,
       Predicate<String> wants,
       Predicate<String> selects,
-      String shownEngine)
+      FullPath oldPath)
       throws IOException, InterruptedException {
     this.records = records;
     this.live = live;
     this.wants = wants;
-    this.authorities = new CertificateAuthorities(records, live, products, selects, shownEngine);
+    this.authorities = new CertificateAuthorities(records, live, products, selects, oldPath);
     this.roles = new PkiRoles(live, products, authorities);
   }
 
@@ -66,7 +71,7 @@ public final class PkiItems implements ApiItems {
         source.products(),
         name -> source.wants(name) && !isImplied(name, source),
         source::selects,
-        source.show(""));
+        source.engine.path());
   }
 
   /** In a new engine, importing the default CA sets the default too. */
@@ -122,11 +127,10 @@ public final class PkiItems implements ApiItems {
         target -> {
           JsonObject present = live.read(target).orElse(Json.of());
           JsonObject possible = wanted.deepCopy();
-          List<String> problems = new ArrayList<>();
+          List<Note> problems = new ArrayList<>();
           for (String field : ApiLimits.toUnset(wanted, present)) {
             possible.add(field, present.get(field));
-            problems.add(
-                "Vault's API can't unset %s. With --exact, a pause does it.".formatted(field));
+            problems.add(Problem.NEEDS_EXACT.note(field));
           }
           LiveComparison comparison =
               new JsonItem(possible, Fields.ofApi())
@@ -139,7 +143,7 @@ public final class PkiItems implements ApiItems {
   }
 
   @Override
-  public String lostWithEngine() {
-    return "its list of revoked certificates, so these are valid again. Its issued certificates, the IDs of CAs, and settings for ACME and tidying are missing too";
+  public Optional<Notice> lostWithEngine() {
+    return Optional.of(Notice.WITHOUT_PKI_HISTORY);
   }
 }

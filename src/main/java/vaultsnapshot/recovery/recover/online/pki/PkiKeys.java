@@ -9,6 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.api.Item;
@@ -37,14 +40,14 @@ final class PkiKeys {
     return Json.text(key, "name").orElse("");
   }
 
-  static List<String> lostFields(JsonObject key) {
-    return StoredFields.otherThan(KNOWN, key);
+  static List<Note> lostFields(JsonObject key) {
+    return Omission.UNSUPPORTED_FIELDS.ifAny(StoredFields.otherThan(KNOWN, key));
   }
 
   /** Returns a key without a certificate. It waits until another CA has signed its request. */
   Item pending(String id, JsonObject key) {
     Difference missing =
-        Difference.of(State.MISSING, List.of("unless it was recovered before"))
+        Difference.of(State.MISSING, List.of(SideEffect.IMPORTS_KEY.note()))
             .marked(Difference.Mark.NEW_ID);
     return new Item(
             "key/" + (nameOf(key).isEmpty() ? id : nameOf(key)),

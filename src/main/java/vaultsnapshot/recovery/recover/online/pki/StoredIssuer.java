@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.items.Fields;
 import vaultsnapshot.recovery.write.api.JsonItem;
@@ -130,23 +132,25 @@ record StoredIssuer(
   }
 
   /** Names the fields and values that {@link #settings} can't express. */
-  List<String> lost(JsonObject entry, boolean forOpenBao) {
+  List<Note> lost(JsonObject entry, boolean forOpenBao) {
     List<String> lost = new ArrayList<>(StoredFields.otherThan(KNOWN, entry));
     Set<String> knownUrls = new HashSet<>(URLS);
     knownUrls.add("enable_templating");
     lost.addAll(StoredFields.otherThan(knownUrls, Json.objectOrEmpty(entry, "aia_uris")));
-    if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
-      lost.add("leaf_not_after_behavior (so it may allow more than before)");
-    }
+
     if (signature
         .filter(number -> number != 0 && number != ED25519 && !SIGNATURES.containsKey(number))
         .isPresent()) {
       lost.add("revocation_signature_algorithm");
     }
     if (usage.orElse(0L) >= 2L * Collections.max(USAGES.keySet())) {
-      lost.add("a part of usage");
+      lost.add("usage");
     }
-    return lost;
+    List<Note> notes = new ArrayList<>(Omission.UNSUPPORTED_FIELDS.ifAny(lost));
+    if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
+      notes.add(Omission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
+    }
+    return notes;
   }
 
   private Optional<String> notAfterBehavior(boolean forOpenBao) {

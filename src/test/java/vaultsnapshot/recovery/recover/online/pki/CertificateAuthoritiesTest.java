@@ -16,6 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.api.Item;
 import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.api.Products;
@@ -33,7 +38,7 @@ final class CertificateAuthoritiesTest {
     issuer("a", "future_limit", 5, "future_default", false, "not_after_behavior", 9, "key_id", "k");
     entries.put("config/key/k", Json.of("private_key", "secret", "external_key_ref", "hsm:a"));
     assertThat(compare("issuer/a").lost())
-        .map(field -> field.replaceFirst(" .*", ""))
+        .flatMap(Note::values)
         .containsExactly("future_limit", "leaf_not_after_behavior", "external_key_ref");
   }
 
@@ -41,7 +46,9 @@ final class CertificateAuthoritiesTest {
   void fieldOfARoleThatVaultIgnoresIsNamed() throws Exception {
     entries.put("role/web", Json.of("allow_any_name", true, "future_limit", 5));
     vault.data().put("pki/roles/web", Json.of("allow_any_name", true));
-    assertThat(compare("roles/web")).isEqualTo(Difference.SAME.losing(List.of("future_limit")));
+    assertThat(compare("roles/web"))
+        .isEqualTo(
+            Difference.SAME.losing(List.of(Omission.UNSUPPORTED_FIELDS.note("future_limit"))));
   }
 
   @Test
@@ -67,9 +74,7 @@ final class CertificateAuthoritiesTest {
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", reference));
     assertThat(compare("roles/web").lost())
-        .singleElement()
-        .asString()
-        .contains("Also recover pki/issuer/root.");
+        .containsExactly(Omission.ISSUER_NOT_RECOVERED.about(new FullPath("pki/issuer/root")));
     selected.add("issuer/root");
     assertThat(compare("roles/web").lost()).isEmpty();
   }
@@ -82,9 +87,7 @@ final class CertificateAuthoritiesTest {
     live("issuer_name", "new", "certificate", "other");
     vault.data().put("pki/config/issuers", Json.of("default", "live"));
     assertThat(compare("roles/web").lost())
-        .singleElement()
-        .asString()
-        .contains("new default CA signs");
+        .containsExactly(Omission.ISSUER_NOT_RECOVERED.about(new FullPath("pki/issuer/a")));
   }
 
   @Test
@@ -97,7 +100,7 @@ final class CertificateAuthoritiesTest {
     for (String path : List.of("roles/web", "config/issuers")) {
       selected.clear();
       assertThat(compare(path).remarks())
-          .containsExactly("Its CA is missing. Recover it together with pki/issuer/root.");
+          .containsExactly(Problem.ISSUER_MISSING.about(new FullPath("pki/issuer/root")));
       selected.add("issuer/root");
       assertThat(compare(path)).isEqualTo(Difference.MISSING);
     }
@@ -109,7 +112,7 @@ final class CertificateAuthoritiesTest {
     selected.add("issuer/root");
     entries.put("role/web", Json.of("issuer", "root"));
     live("issuer_name", "root", "certificate", "other");
-    assertThat(compare("roles/web").lost()).singleElement().asString().contains("Another CA now");
+    assertThat(compare("roles/web").lost()).containsExactly(Omission.ISSUER_REPLACED.note("root"));
   }
 
   @Test
@@ -123,7 +126,8 @@ final class CertificateAuthoritiesTest {
   void revocationIsComparedInBothDirections() throws Exception {
     issuer("a", "revoked", true);
     live("issuer_name", "a", "certificate", "certificate a");
-    assertThat(compare("issuer/a").remarks()).containsExactly("revoke it");
+    assertThat(compare("issuer/a").fields())
+        .containsExactly(new FieldDiff.Value("revoked", "false", "true"));
 
     issuer("a");
     live("issuer_name", "a", "certificate", "certificate a", "revoked", true);
@@ -161,7 +165,7 @@ final class CertificateAuthoritiesTest {
             new Products(true, true),
             _ -> true,
             selected::contains,
-            "pki/")
+            new FullPath("pki/"))
         .read(item -> items.put(item.name(), item));
     return items;
   }

@@ -1,10 +1,10 @@
-package vaultsnapshot.recovery.merge;
+package vaultsnapshot.recovery.plan;
 
-/** Why something isn't taken back. */
-public enum Reason {
+/** Why the merge doesn't revert something. */
+public enum Reason implements Note.Code {
   /** The details name the fields. */
-  EDITED_AGAIN(Kind.CONFLICT),
-  /** Explains an {@link #EDITED_AGAIN}. The details name the other fields that were edited. */
+  EDITED_LATER(Kind.CONFLICT),
+  /** Explains an {@link #EDITED_LATER}. The details name the other fields that were edited. */
   EDITED_BESIDE(Kind.CONFLICT),
   DELETED_LATER(Kind.CONFLICT),
   /** Another item with its name was created after the accident. */
@@ -60,8 +60,6 @@ public enum Reason {
   KV_UPGRADED(Kind.IMPOSSIBLE),
   /** It is a CA that was revoked. */
   REVOKED(Kind.IMPOSSIBLE),
-  /** The cluster can't take what the merge wants. The details say why, in whole sentences. */
-  REFUSED(Kind.IMPOSSIBLE),
 
   /** The details name the passwords and keys. */
   KEPT_CREDENTIALS(Kind.NOTE),
@@ -100,12 +98,21 @@ public enum Reason {
     return kind;
   }
 
-  /** Returns whether it is a conflict only because somebody could get in otherwise. */
-  public boolean protectsAccess() {
-    return this == BOUND_TO_SETTINGS || this == LIFTS_REVOCATION;
-  }
-
-  public boolean keepsCredentials() {
-    return this == KEPT_CREDENTIALS || this == KEPT_SIGNING_KEYS;
+  /** Returns whether its details are paths. */
+  public boolean hasPaths() {
+    return switch (this) {
+      case ENGINE_DISABLED,
+          ENGINE_ELSEWHERE,
+          NAME_TAKEN,
+          ALIAS_TAKEN,
+          CYCLE,
+          LINK_TO_NAMESAKE,
+          NAMESPACE_DELETED,
+          NAMESPACE_LOCKED,
+          LINK_LEFT_OUT,
+          LINKED_TO_COPY ->
+          true;
+      default -> false;
+    };
   }
 }

@@ -1,0 +1,81 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.access.SecretId;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** Describes whom an access change affects. The plan of {@code restore} uses the same words. */
+public final class AccessTexts {
+  private static final int MAX_SECRET_IDS = 3;
+
+  private AccessTexts() {}
+
+  /**
+   * @param listsAll whether to list every secret ID, and not only a few
+   */
+  public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {
+    List<String> lines = new ArrayList<>();
+    access.attachments().map(AccessTexts::describe).ifPresent(lines::add);
+    List<String> secretIds =
+        access.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
+    lines.addAll(listsAll ? secretIds : new Folding(MAX_SECRET_IDS).first(secretIds));
+    return lines;
+  }
+
+  private static String describe(AccessChange.Attachments attachments) {
+    String known =
+        attachments.counts().entrySet().stream()
+            .map(kind -> Amounts.count(kind.getValue(), kind.getKey()))
+            .collect(Collectors.joining(", "));
+    if (attachments.gap().isEmpty()) {
+      return "now attached to " + (known.isEmpty() ? "no role, user, entity or group" : known);
+    }
+    String partial = known.isEmpty() ? "attachments unknown" : "now attached to at least " + known;
+    return switch (attachments.gap().get()) {
+      case DEFAULT_POLICY -> "attached to nearly every token";
+      case PERMISSION_DENIED ->
+          partial + " (your token can't read all roles, users, entities and groups)";
+      case NEEDS_SNAPSHOT -> partial + " (add --exact to count all of them in a snapshot)";
+    };
+  }
+
+  private static String describe(SecretId secretId, FullPath row) {
+    return "secret ID%s becomes valid again: accessor %s, created at %s%s"
+        .formatted(
+            secretId.role().equals(row.text()) ? "" : " of " + SafeText.word(secretId.role()),
+            SafeText.word(secretId.accessor()),
+            secretId.createdAt(),
+            secretId.metadata().isEmpty()
+                ? ""
+                : ", metadata " + SafeText.word(secretId.metadata()));
+  }
+
+  /** Returns what a result says if secret IDs were recovered. */
+  public static Optional<String> destroyAdvice(Collection<AccessChange> changes, String namespace) {
+    List<String> roles =
+        changes.stream()
+            .flatMap(change -> change.secretIds().stream())
+            .map(SecretId::role)
+            .toList();
+    if (roles.isEmpty()) {
+      return Optional.empty();
+    }
+    String role =
+        Set.copyOf(roles).size() == 1
+            ? new FullPath(roles.getFirst()).typedIn(namespace)
+            : "ROLE_PATH";
+    return Optional.of(
+        "%s became valid again. To destroy one, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"
+            .formatted(
+                Amounts.count(roles.size(), "secret ID"),
+                SafeText.word(role + "/secret-id-accessor/destroy")));
+  }
+}

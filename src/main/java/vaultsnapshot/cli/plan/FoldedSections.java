@@ -1,0 +1,119 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.RowGroup.Detail;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+
+/**
+ * Fits sections into a number of lines. Every section keeps its heading and its count, and every
+ * group of rows gets one line. The remaining room goes to the risky sections first.
+ */
+final class FoldedSections {
+  private static final int MAX_GROUPS = 12;
+
+  /** So few rows get their details before larger groups get their names. */
+  private static final int FEW = 3;
+
+  private final List<Section> sections;
+  private final Layout layout;
+  private final int height;
+  private final List<List<RowGroup>> groups = new ArrayList<>();
+  private final Map<RowGroup, List<Line>> shown = new HashMap<>();
+  private final Map<RowGroup, Detail> reached = new HashMap<>();
+
+  private FoldedSections(List<Section> sections, Layout layout, int height, int maxGroups) {
+    this.sections = sections;
+    this.layout = layout;
+    this.height = height;
+    for (Section section : sections) {
+      groups.add(RowGroup.of(section.rows(), section.isRisky() ? maxGroups : maxGroups / 3));
+      groups.getLast().forEach(group -> shown.put(group, group.cutTo(1, layout)));
+    }
+  }
+
+  /**
+   * @param hint is added if anything is left out, and says how to see it
+   */
+  static List<Line> fit(List<Section> sections, Layout layout, int height, String hint) {
+    if (sections.stream().mapToInt(section -> section.rows().size()).sum() <= Math.max(height, 0)) {
+      List<Line> all = Section.unfolded(sections, layout);
+      if (all.isEmpty() || Line.height(all, layout) <= height) {
+        return all;
+      }
+    }
+    List<Line> last = Line.wrap("", hint, Colour.NONE, layout);
+    int maxGroups = MAX_GROUPS;
+    FoldedSections folded;
+    do {
+      folded = new FoldedSections(sections, layout, height - last.size(), maxGroups--);
+    } while (folded.room() < 0 && maxGroups > 0);
+    folded.useRoom();
+    return Stream.concat(folded.lines().stream(), last.stream()).toList();
+  }
+
+  private void useRoom() {
+    List<RowGroup> risky = smallestFirst(true);
+    List<RowGroup> others = smallestFirst(false);
+    List<RowGroup> few = risky.stream().filter(group -> group.size() <= FEW).toList();
+    expand(few, Detail.SUMMARIES);
+    expand(risky, Detail.NAMES);
+    expand(risky, Detail.EVERYTHING);
+    expand(others, Detail.NAMES);
+    expand(risky, Detail.SUMMARIES);
+    expand(others, Detail.SUMMARIES);
+    expand(others, Detail.EVERYTHING);
+    for (RowGroup group : Stream.concat(risky.stream(), others.stream()).toList()) {
+      if (room() > 0 && (group.size() == 1 || !reached.containsKey(group))) {
+        shown.put(group, group.cutTo(roomFor(group), layout));
+      }
+    }
+  }
+
+  private List<RowGroup> smallestFirst(boolean risky) {
+    return IntStream.range(0, sections.size())
+        .filter(i -> sections.get(i).isRisky() == risky)
+        .mapToObj(groups::get)
+        .flatMap(List::stream)
+        .sorted(Comparator.comparingInt(RowGroup::size))
+        .toList();
+  }
+
+  private void expand(List<RowGroup> candidates, Detail detail) {
+    for (RowGroup group : candidates) {
+      if (reached.getOrDefault(group, detail).compareTo(detail) <= 0) {
+        group
+            .show(detail, layout)
+            .filter(lines -> Line.height(lines, layout) <= roomFor(group))
+            .ifPresent(lines -> {
+              shown.put(group, lines);
+              reached.put(group, detail);
+            });
+      }
+    }
+  }
+
+  private int room() {
+    return height - Line.height(lines(), layout);
+  }
+
+  private int roomFor(RowGroup group) {
+    return room() + Line.height(shown.getOrDefault(group, List.of()), layout);
+  }
+
+  private List<Line> lines() {
+    List<Line> lines = new ArrayList<>();
+    for (int i = 0; i < sections.size(); i++) {
+      lines.addAll(sections.get(i).heading(layout));
+      groups.get(i).forEach(group -> lines.addAll(shown.getOrDefault(group, List.of())));
+      lines.add(Line.EMPTY);
+    }
+    return lines;
+  }
+}

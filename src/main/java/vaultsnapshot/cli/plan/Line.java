@@ -1,0 +1,46 @@
+package vaultsnapshot.cli.plan;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.Printable;
+
+/** One line of output, already wrapped. */
+public record Line(String text, Colour colour) {
+  static final Line EMPTY = new Line("", Colour.NONE);
+
+  /**
+   * Wraps a text between words. A line of it that starts with a space is a command, and stays
+   * whole.
+   */
+  static List<Line> wrap(String indent, String text, Colour colour, Layout layout) {
+    return text.lines()
+        .map(Printable::line)
+        .flatMap(line ->
+            line.startsWith(" ") ? Stream.of(indent + line) : layout.wrap(indent + line).lines())
+        .map(line -> new Line(line, colour))
+        .toList();
+  }
+
+  /** Counts screen rows. The terminal itself breaks long commands and paths. */
+  static int height(List<Line> lines, Layout layout) {
+    return lines.stream()
+        .mapToInt(line -> Math.max(1, Math.ceilDiv(line.text.length(), layout.width())))
+        .sum();
+  }
+
+  public static String join(List<Line> lines) {
+    return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
+  }
+
+  public static void print(List<Line> lines, PrintStream stream, Layout layout) {
+    if (!layout.isPlain()) {
+      lines.forEach(line -> line.colour.println(stream, line.text));
+    } else if (!lines.isEmpty()) {
+      stream.println(join(lines));
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Puts a note into words. The other methods return its arguments, quoted for the terminal.
+ *
+ * @param item the path that the note is listed under
+ */
+public record NoteText(
+    PlanReport.Operation operation, Suggestions suggest, FullPath item, Note note) {
+
+  public NoteText(PlanReport report, FullPath item, Note note) {
+    this(report.operation(), report.suggestions(), item, note);
+  }
+
+  static String ofNotice(PlanReport report, Note notice) {
+    return new NoteText(report, new FullPath(""), notice).text();
+  }
+
+  public String text() {
+    return switch (note.code()) {
+      case SideEffect effect -> SideEffectTexts.of(effect, this);
+      case Omission omission -> OmissionTexts.of(omission, this);
+      case Problem problem -> ProblemTexts.of(problem, this);
+      case Notice notice -> NoticeTexts.of(notice, this);
+      case Reason reason -> ReasonTexts.of(reason, this);
+    };
+  }
+
+  boolean isUndo() {
+    return operation == PlanReport.Operation.UNDO;
+  }
+
+  String ownPath() {
+    return suggest().path(item);
+  }
+
+  FullPath other() {
+    return note.paths().getFirst();
+  }
+
+  String paths() {
+    return note.paths().stream().map(suggest()::path).collect(Collectors.joining(", "));
+  }
+
+  String values() {
+    return SafeText.words(note.values());
+  }
+
+  /**
+   * For values that never come from the cluster, such as the names of credentials in our own
+   * tables.
+   */
+  String unquoted() {
+    return Printable.line(String.join(", ", note.values()));
+  }
+
+  String value(int index) {
+    return SafeText.word(note.values().get(index));
+  }
+
+  String count(int index, String noun) {
+    return Amounts.count(Long.parseLong(note.values().get(index)), noun);
+  }
+}

@@ -1,0 +1,66 @@
+package vaultsnapshot.cli.plan;
+
+import vaultsnapshot.core.errors.Problems;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.Notice;
+
+/** The wording for caveats about a mount, or about a whole plan or result. */
+final class NoticeTexts {
+  private NoticeTexts() {}
+
+  static String of(Notice code, NoteText note) {
+    return switch (code) {
+      case WIDER_THAN_REQUESTED ->
+          "The snapshots span more than the times you gave. Every change in that span will be reverted, including intended ones.";
+      case SERVER_UPGRADED ->
+          "The server was upgraded from %s to %s in this period. Known effects of upgrades are kept. If the plan has changes that nobody made, exclude them."
+              .formatted(note.note().values().getFirst(), note.note().values().getLast());
+      case OTHER_CLUSTER ->
+          "Warning: The snapshot is from another cluster, %s (ID %s). Unless you have rebuilt the cluster, check VAULT_ADDR and the snapshot."
+              .formatted(note.value(1), note.value(0));
+      case NEWER_SNAPSHOT ->
+          "A later snapshot has newer data for %s. Exclude that path here, and undo it from %s"
+              .formatted(note.paths(), note.values());
+      case OVERWRITE_ASSUMED ->
+          "This plan overwrites current values, as if you had passed --overwrite.";
+      case NEW_IDS ->
+          "Entities, groups and CAs are recreated with new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
+      case EXACT_KEEPS_IDS ->
+          "To keep the original IDs, add --exact. That needs brief downtime and an administrator's token.";
+      case ENABLES_ENGINE ->
+          "Your token sees no secrets engine at %s, so it will be enabled again, as with:%s"
+              .formatted(note.paths(), "\n  " + note.unquoted());
+      case DIFFERENT_ENGINE ->
+          "%s is a different mount than in the snapshot. Your token can't see the original, so the items will be written to the new mount."
+              .formatted(note.paths());
+      case WITHOUT_KV_HISTORY -> recoveredWithout("older versions and soft-deleted secrets", note);
+      case WITHOUT_PKI_HISTORY ->
+          recoveredWithout(
+              "its CRL, so revoked certificates become valid again. Issued certificates, issuer IDs, and ACME and tidy settings are missing too",
+              note);
+      case WITHOUT_WRAPPING_KEY -> recoveredWithout("its wrapping key for imports", note);
+      case WHOLE_MOUNTS ->
+          "Entire mounts are recovered as the snapshot has them, without leases, tokens or later key versions. Users, secret IDs and certificates that were revoked after the snapshot become valid again.";
+      case DATABASE_PASSWORDS ->
+          "If a database's root password has changed since the snapshot, you must set it again. Static roles will be rotated.";
+      case ADDED_SINCE ->
+          "Kept %s created since the first snapshot. To list all remaining differences, run:%s"
+              .formatted(Amounts.count(note.note().paths().size(), "item"), note.suggest().diff());
+      case CREDENTIALS_CHANGED_SINCE ->
+          "Kept credentials that changed since the first snapshot: "
+              + Problems.firstOf(
+                  note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
+      case ISSUED_SINCE ->
+          "Secret IDs (%s) and tokens (%s) issued since the first snapshot remain valid: 'undo' doesn't lock out an attacker."
+              .formatted(note.value(0), note.value(1));
+      case LOST_WRITES -> "Warning: Other writes made during the pause may be lost.";
+      case CLUSTER_NEEDS_ATTENTION ->
+          "A node is out of date, or clients may still be paused. See the messages above.";
+    };
+  }
+
+  private static String recoveredWithout(String lost, NoteText note) {
+    return "%s is recovered without %s. In the snapshot's own cluster, --whole recovers everything, as long as the engine is still disabled or empty."
+        .formatted(note.paths(), lost);
+  }
+}

@@ -1,0 +1,46 @@
+package vaultsnapshot.cli.plan;
+
+import vaultsnapshot.recovery.plan.Omission;
+
+/** The wording for what a plan leaves out by design. */
+final class OmissionTexts {
+  private OmissionTexts() {}
+
+  static String of(Omission code, NoteText note) {
+    return switch (code) {
+      case ADDED -> "created after the first snapshot";
+      case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
+      case UNCOMPARED ->
+          "not compared, because recovering it needs downtime; type its path, or add --exact";
+      case SCHEDULED_DELETION ->
+          "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
+              .formatted(note.values());
+      case UNSUPPORTED_FIELDS ->
+          "without %s, which this server's API can't set".formatted(note.values());
+      case UNSUPPORTED_RESTRICTION ->
+          "without %s, which this server lacks, so it may allow more than before"
+              .formatted(note.values());
+      case UNREADABLE_TUNING ->
+          "some tuning may still differ, because your token can't read all of it";
+      case NEWER_KEY_VERSIONS -> "without any key versions created after the snapshot";
+      case UNCHECKED_REFERENCE ->
+          "its reference to %s may be broken; your token can't check that ID"
+              .formatted(note.paths());
+      case ID_OF_COPY ->
+          "was recreated, and keeps its new ID; add --exact --overwrite for the original ID";
+      case ID_IN_OTHER_CLUSTER ->
+          "keeps its current ID; it is matched by name only, because the snapshot is from another cluster";
+      case ALIAS_IDS ->
+          "its aliases keep their new IDs; add --exact --overwrite for the original IDs";
+      case MFA_SECRETS -> "any MFA secrets that it has lost are not recovered";
+      case ISSUER_ID ->
+          "gets a new ID, so also recover the roles that use the old ID: " + note.paths();
+      case ISSUER_REPLACED ->
+          "a different CA is now named %s, and will sign this role's certificates. To avoid that, rename the new CA and recover the original"
+              .formatted(note.values());
+      case ISSUER_NOT_RECOVERED ->
+          "its CA is missing, so also recover %s. Until then, issuing fails or uses the current default CA"
+              .formatted(note.paths());
+    };
+  }
+}

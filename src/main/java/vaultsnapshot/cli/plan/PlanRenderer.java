@@ -1,0 +1,173 @@
+package vaultsnapshot.cli.plan;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Renders a plan as text: a header, the sections with the risky ones first, caveats, and totals.
+ */
+public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
+  /** A screen has 40 lines, and the prompt needs two. */
+  private static final int LINES = 38;
+
+  private static final int MAX_SAME_NOTICES = 2;
+
+  public List<Line> complete() {
+    return join(
+        header(),
+        Section.unfolded(new Sections(report).ofPlan(_ -> true), layout),
+        notices(Integer.MAX_VALUE),
+        totals());
+  }
+
+  /** Returns all details of some paths. */
+  public List<Line> detailsOf(Predicate<FullPath> isShown) {
+    return Section.unfolded(new Sections(report).ofPlan(isShown), layout);
+  }
+
+  /**
+   * Returns as much of the plan as fits on one screen.
+   *
+   * @param howToUnfold completes "To see everything, ..."
+   */
+  public List<Line> folded(String howToUnfold) {
+    if (report.plan().changes().size() + report.plan().skipped().size() < LINES
+        && Line.height(complete(), layout) <= LINES) {
+      return complete();
+    }
+    List<Line> footer = join(notices(MAX_SAME_NOTICES), totals());
+    int room = LINES - Line.height(join(header(), footer), layout);
+    return join(
+        header(),
+        FoldedSections.fit(
+            new Sections(report).ofPlan(_ -> true),
+            layout,
+            room,
+            "This plan is shortened. To see everything, " + howToUnfold + "."),
+        footer);
+  }
+
+  private List<Line> header() {
+    PlanReport.Cluster cluster = report.cluster();
+    String text =
+        "Cluster:  %s (%s)%s\n"
+            .formatted(
+                SafeText.word(cluster.name()),
+                cluster.address(),
+                cluster.namespace().isEmpty()
+                    ? ""
+                    : ", only namespace " + SafeText.word(cluster.namespace()));
+    Instant first = report.snapshots().getFirst().takenAt();
+    text +=
+        switch (report.operation()) {
+          case RECOVER -> "Snapshot: " + Times.withAge(first, now);
+          case UNDO ->
+              "Reverts:  changes from %s to %s"
+                  .formatted(
+                      Times.full(first),
+                      report.snapshots().size() == 1
+                          ? "now"
+                          : Times.full(report.snapshots().getLast().takenAt()));
+        };
+    return join(Line.wrap("", text, Colour.NONE, layout), List.of(Line.EMPTY));
+  }
+
+  /**
+   * @param limit how many notices with the same code to show
+   */
+  private List<Line> notices(int limit) {
+    return report.plan().notices().stream()
+        .collect(
+            Collectors.groupingBy(
+                Note::code,
+                LinkedHashMap::new,
+                Collectors.mapping(note -> NoteText.ofNotice(report, note), Collectors.toList())))
+        .values()
+        .stream()
+        .flatMap(texts -> new Folding(limit).first(texts).stream())
+        .flatMap(text -> Line.wrap("", text, Colour.NONE, layout).stream())
+        .toList();
+  }
+
+  private List<Line> totals() {
+    Plan plan = report.plan();
+    List<String> counts =
+        new ArrayList<>(plan.changes().isEmpty() ? List.of("no changes") : List.of());
+    for (PlannedChange.Action action : PlannedChange.Action.values()) {
+      addCount(counts, change -> change.action() == action, "to " + RecordJson.label(action));
+    }
+    counts.addAll(ResultRenderer.countFailures(plan.failures()));
+    if (plan.unchanged() > 0) {
+      counts.add(plan.unchanged() + " already as in the snapshot");
+    }
+    String text =
+        "Plan: "
+            + String.join(", ", counts)
+            + "."
+            + (plan.canApply() && report.downtime().isEmpty() ? " No downtime." : "");
+    return join(
+        Line.wrap("", text + overlappingRisks(), Colour.BOLD, layout),
+        report.downtime().map(this::downtime).orElse(List.of()));
+  }
+
+  /** A change appears in one section only, so the count of the other section would miss it. */
+  private String overlappingRisks() {
+    List<String> counts = new ArrayList<>();
+    addCount(
+        counts,
+        change -> change.isIrreversible() && change.access().isPresent(),
+        "affecting access");
+    addCount(
+        counts,
+        change -> change.isIrreversible() && !change.writtenOutside().isEmpty(),
+        "written " + Times.outside(report.window()));
+    return counts.isEmpty()
+        ? ""
+        : "\nThe irreversible changes include " + String.join(" and ", counts) + ".";
+  }
+
+  private void addCount(List<String> counts, Predicate<PlannedChange> isCounted, String label) {
+    long count = report.plan().changes().stream().filter(isCounted).count();
+    if (count > 0) {
+      counts.add(count + " " + label);
+    }
+  }
+
+  private List<Line> downtime(PlanReport.Downtime downtime) {
+    return join(
+        Line.wrap(
+            "",
+            "Downtime: about %s, for the [pause] changes. All clients will get HTTP 429."
+                .formatted(duration(Duration.ofSeconds(downtime.seconds()))),
+            Colour.BOLD,
+            layout),
+        Line.wrap("", String.join("\n", downtime.warnings()), Colour.YELLOW, layout));
+  }
+
+  public static String duration(Duration time) {
+    long seconds = Math.max(1, time.plusMillis(500).toSeconds());
+    return seconds < 120 ? seconds + " s" : (seconds + 30) / 60 + " min";
+  }
+
+  @SafeVarargs
+  private static List<Line> join(List<Line>... parts) {
+    List<Line> lines = new ArrayList<>();
+    for (List<Line> part : parts) {
+      lines.addAll(part);
+    }
+    return lines;
+  }
+}

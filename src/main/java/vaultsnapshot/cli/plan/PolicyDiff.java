@@ -1,0 +1,132 @@
+package vaultsnapshot.cli.plan;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+import com.github.difflib.patch.AbstractDelta;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.Printable;
+
+/** Compares two policy documents line by line. */
+public final class PolicyDiff {
+  private static final int CONTEXT_LINES = 2;
+
+  /**
+   * The algorithm's time grows with the square of the edits. Larger documents are shown as
+   * replaced.
+   */
+  private static final int MAX_LINES = 20_000;
+
+  private static final Pattern BLOCK = Pattern.compile("\\s*\"?(path|rule)\\b");
+
+  private PolicyDiff() {}
+
+  /** Returns lines that start with {@code "- "}, {@code "+ "}, or two spaces for context. */
+  public static List<String> lines(String before, String after) {
+    List<String> old = before.lines().toList();
+    List<String> wanted = after.lines().toList();
+    List<String> all = new ArrayList<>();
+    if (old.equals(wanted)) {
+      return before.equals(after) ? List.of() : List.of("  (only line endings differ)");
+    }
+    if (old.size() + wanted.size() > MAX_LINES) {
+      add(all, "- ", old);
+      add(all, "+ ", wanted);
+      return all;
+    }
+    int next = 0;
+    for (AbstractDelta<String> delta :
+        DiffUtils.diff(old, wanted, new MyersDiffWithLinearSpace<>()).getDeltas()) {
+      add(all, "  ", old.subList(next, delta.getSource().getPosition()));
+      add(all, "- ", delta.getSource().getLines());
+      add(all, "+ ", delta.getTarget().getLines());
+      next = delta.getSource().getPosition() + delta.getSource().size();
+    }
+    add(all, "  ", old.subList(next, old.size()));
+    return withoutDistantLines(removalsFirst(all));
+  }
+
+  private static void add(List<String> all, String marker, List<String> lines) {
+    lines.forEach(line -> all.add(marker + Printable.line(line.replace("\t", "  "))));
+  }
+
+  private static List<String> removalsFirst(List<String> lines) {
+    int start = 0;
+    for (int end = 0; end <= lines.size(); end++) {
+      if (end == lines.size() || lines.get(end).startsWith(" ")) {
+        lines.subList(start, end).sort(Comparator.comparing(line -> line.startsWith("+")));
+        start = end + 1;
+      }
+    }
+    return lines;
+  }
+
+  /**
+   * A changed capability means nothing without its path, so the first line of its block stays too.
+   */
+  private static List<String> withoutDistantLines(List<String> all) {
+    BitSet kept = new BitSet();
+    int block = 0;
+    for (int i = 0; i < all.size(); i++) {
+      if (BLOCK.matcher(all.get(i).substring(1)).lookingAt()) {
+        block = i;
+      }
+      if (!all.get(i).startsWith(" ")) {
+        kept.set(block);
+        kept.set(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1);
+      }
+    }
+    return IntStream.range(0, all.size())
+        .filter(i -> kept.get(i) || i == 0 || kept.get(i - 1))
+        .mapToObj(i -> kept.get(i) ? all.get(i) : "  ...")
+        .toList();
+  }
+
+  /**
+   * Breaks long lines itself, because the terminal would continue them where the plan's own lines
+   * start.
+   */
+  public static List<Line> render(String indent, String before, String after, Layout layout) {
+    int room =
+        layout.isPlain() ? Integer.MAX_VALUE : Math.max(layout.width() - indent.length() - 2, 2);
+    List<Line> rendered = new ArrayList<>();
+    for (String line : lines(before, after)) {
+      Colour colour =
+          switch (line.charAt(0)) {
+            case '+' -> Colour.GREEN;
+            case '-' -> Colour.RED;
+            default -> Colour.NONE;
+          };
+      split(line.substring(2), room)
+          .forEach(part ->
+              rendered.add(
+                  new Line((indent + line.substring(0, 2) + part).stripTrailing(), colour)));
+    }
+    return rendered;
+  }
+
+  private static List<String> split(String text, int columns) {
+    List<String> parts = new ArrayList<>();
+    StringBuilder part = new StringBuilder();
+    int used = 0;
+    for (int character : text.codePoints().toArray()) {
+      // Anything but ASCII may be twice as wide.
+      int width = character < 128 ? 1 : 2;
+      if (used + width > columns) {
+        parts.add(part.toString());
+        part.setLength(0);
+        used = 0;
+      }
+      part.appendCodePoint(character);
+      used += width;
+    }
+    parts.add(part.toString());
+    return parts;
+  }
+}

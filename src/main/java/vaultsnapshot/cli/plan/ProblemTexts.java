@@ -1,0 +1,162 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.write.references.IdOwner;
+
+/** The wording for why an item can't be written or won't work, and how to fix it. */
+final class ProblemTexts {
+  private ProblemTexts() {}
+
+  static String of(Problem code, NoteText note) {
+    return switch (code) {
+      case ERROR -> note.note().values().getFirst();
+      case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(note.ownPath());
+      case PATH_SYNTAX ->
+          "Type the path as 'vault-snapshot diff' prints it. End it with a slash for everything below it.";
+      case SIMILAR_PATHS ->
+          "The snapshot has: %s%s"
+              .formatted(
+                  note.paths(),
+                  note.values().equals("0") ? "" : ", and " + note.values() + " more");
+      case SAME_NAME_ELSEWHERE ->
+          "Did you mean %s?"
+              .formatted(
+                  note.note().paths().stream()
+                      .map(note.suggest()::path)
+                      .collect(Collectors.joining(" or ")));
+      case PART_OF_ITEM ->
+          "%s can only be recovered as part of %s. Use that path."
+              .formatted(note.ownPath(), note.paths());
+      case EMPTY_IN_SNAPSHOT -> "%s is empty in this snapshot.".formatted(note.ownPath());
+      case ONLY_DELETED_SECRETS ->
+          "%s has %s, all deleted before the snapshot was taken."
+              .formatted(note.ownPath(), note.count(0, "secret"));
+      case IS_NAMESPACE -> "This is a namespace. Specify the mounts or items in it.";
+      case NAMESPACE_UNAVAILABLE -> "Its namespace doesn't exist, or your token can't use it.";
+      case OUTSIDE_MOUNTS -> "This record belongs to no mount, so only 'restore' can recover it.";
+      case NO_SINGLE_ITEMS ->
+          "Nothing under this path can be recovered on its own. Recover the entire mount, or use 'restore'.";
+      case NEEDS_OVERWRITE ->
+          "It has a different value now, and Vault keeps no history of it. To replace it, add --overwrite.";
+      case VERSION_STILL_HELD -> kvCommands(note);
+      case MOUNT_MISSING ->
+          "Nothing is mounted at %s. Recover that mount in the same run.".formatted(note.paths());
+      case MOUNT_REPLACED ->
+          "Its mount was disabled, or the snapshot is from another cluster. A new mount has different salts and keys, so recover the entire mount:"
+              + note.suggest().recover(note.other(), "--whole");
+      case MOUNT_IN_OTHER_NAMESPACE ->
+          "Its mount has moved to another namespace. Move it back first.";
+      case MOUNT_PATH_TAKEN ->
+          "It can't move back from %s, because another mount has its old path. Move the other mount first."
+              .formatted(note.paths());
+      case MOUNT_TYPE_CHANGED ->
+          "It was %s and is now %s. Vault can't revert that."
+              .formatted(note.value(0), note.value(1));
+      case PLUGIN_MISSING ->
+          "It needs the plugin %s. Register the plugin first.".formatted(note.values());
+      case PLUGINS_UNREADABLE ->
+          "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
+      case QUOTA_FROM_PAUSE ->
+          "The snapshot was taken during a pause, when the quotas were lowered. Choose another snapshot.";
+      case QUOTA_MOUNT_MOVED ->
+          "Its mount had moved from %s, and the snapshot doesn't record where to. Create a quota with this name, the mount's current path and a high rate. Then retry with --overwrite."
+              .formatted(note.paths());
+      case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
+      case NEEDS_EXACT ->
+          "Vault's API can't unset %s. Add --exact to revert that, with downtime."
+              .formatted(note.values());
+      case DIFFERENT_KEY ->
+          "Vault has a different key with this name: it was recreated, trimmed or restored. To recover the old key under another name, use 'recover' with --to. To replace the current key, use --old-credentials: 'undo' then renames the current key, and 'recover' deletes it permanently.";
+      case KEY_TRIMMED ->
+          "Its versions before %s were trimmed, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
+              .formatted(note.values());
+      case ACCOUNT_KEPT ->
+          "It keeps its current %s, which its current password or key requires. To revert them together, run:%s"
+              .formatted(
+                  note.values(),
+                  note.suggest().recover(note.item(), "--overwrite --old-credentials"));
+      case ROLE_ID_TAKEN ->
+          "A different role now has its role ID. Change that role's ID, then retry.";
+      case LIBRARY_ACCOUNT_TAKEN ->
+          "%s now manages one of this library's accounts. Remove the account there, or exclude this library."
+              .formatted(note.paths());
+      case NAME_IN_USE ->
+          "A different item now has its name. Rename that item, then retry. If the snapshot has that item under another name, you can recover both together.";
+      case ISSUER_NAME_IN_USE ->
+          "A different CA now has its name. Rename that CA, then retry:"
+              + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
+      case ISSUER_MISSING ->
+          "Its CA is missing. Recover it together with %s.".formatted(note.paths());
+      case ISSUER_REVOKED ->
+          "This CA was revoked after the snapshot, and revocations are never reverted.";
+      case REVOKED_BY_PARENT ->
+          "%s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate."
+              .formatted(note.paths());
+      case IDENTITY_RECREATED ->
+          "It was deleted, and a different entity or group now has its name. To replace the new one with the original, add --exact --overwrite. To keep both, rename the new one first.";
+      case ENTITY_MISSING ->
+          "Its entity is missing. Recover the entity, which includes this alias.";
+      case ALIAS_IN_USE ->
+          "Its alias now belongs to %s, which is excluded, disabled or edited. Note that entity's settings, delete it, and retry. Then apply the settings to the recovered entity."
+              .formatted(note.paths());
+      case GROUP_CYCLE ->
+          "It can't rejoin %s, which is now its subgroup. Remove that subgroup, then retry."
+              .formatted(note.paths());
+      case BREAKS_REFERENCE ->
+          "A working reference would be replaced by an ID that no longer exists. In the same run, also recover %s %s."
+              .formatted(note.paths(), withOldId(note));
+      case DEAD_REFERENCE ->
+          "It refers to %s by an ID that no longer exists, so the reference won't work. Recover that item %s."
+              .formatted(note.paths(), withOldId(note));
+      case ID_IN_USE ->
+          "Its current ID would disappear, but is still used by %s. Recover those items in the same run, or remove the ID from them."
+              .formatted(note.paths());
+      case TOKEN_LOSES_ENTITY ->
+          "This run would delete or disable your own token's entity, %s.".formatted(note.values());
+      case TOKEN_LOSES_MOUNT ->
+          "Moving or replacing %s would revoke your own token.".formatted(note.paths());
+      case TOKEN_ENTITY_CHANGES ->
+          "This run would change your own token's entity, %s.".formatted(note.values());
+      case TOKEN_POLICY_CHANGES ->
+          "This run would change your own token's policy %s.".formatted(note.values());
+      case TOKEN_LOSES_POLICY ->
+          "Your own token would lose the policy %s, which it has through a group."
+              .formatted(note.values());
+      case TOKEN_GAINS_DENIAL ->
+          "Your own token would gain the policy %s, which has a deny rule."
+              .formatted(note.values());
+      case NEEDS_OTHER_TOKEN ->
+          "The run might then be unable to finish. Use a root token, or a token with no entity and a policy that this run doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
+      case STILL_DIFFERS -> "It still differs from the snapshot. Run the command again.";
+      case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
+      case NOT_IN_SAVED_PLAN -> "would have to change too, but isn't in the saved plan";
+      case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
+      case NEEDS_NEW_PAUSE -> "now needs downtime, which it didn't in the saved plan";
+    };
+  }
+
+  private static String withOldId(NoteText note) {
+    if (note.isUndo()) {
+      return "with its original ID";
+    }
+    return switch (IdOwner.Kind.valueOf(note.values())) {
+      case IDENTITY, OTHER -> "with --exact --overwrite";
+      case LOGIN_METHOD -> "with --whole";
+      case ROLE -> "with its original role ID (if the role exists, add --old-credentials)";
+    };
+  }
+
+  private static String kvCommands(NoteText note) {
+    return "Vault still has this value as version %s. To make it current, run:%s%s"
+        .formatted(
+            note.value(0),
+            Boolean.parseBoolean(note.value(1))
+                ? note.suggest().vault("kv undelete -versions=" + note.value(0), note.ownPath())
+                : "",
+            Boolean.parseBoolean(note.value(2))
+                ? note.suggest().vault("kv rollback -version=" + note.value(0), note.ownPath())
+                : "");
+  }
+}

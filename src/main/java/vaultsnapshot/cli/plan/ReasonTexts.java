@@ -1,0 +1,175 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/** The wording for why a change isn't reverted, and for how to resolve a conflict. */
+final class ReasonTexts {
+  private ReasonTexts() {}
+
+  static String of(Reason code, NoteText note) {
+    return switch (code) {
+      case EDITED_LATER ->
+          "edited again after the second snapshot, so it keeps its current " + note.values();
+      case EDITED_BESIDE ->
+          "that edit changed %s, and these settings can only be reverted together"
+              .formatted(note.values());
+      case DELETED_LATER -> "deleted after the second snapshot";
+      case CREATED_AGAIN -> "a new item with this name was created after the second snapshot";
+      case SUCCESSOR_EDITED ->
+          "recreated in the incident, and then edited after the second snapshot";
+      case ENGINE_DISABLED -> "its mount was disabled after the second snapshot";
+      case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
+      case NOT_COMPARED ->
+          "differs, possibly because of later work: its mount was in another namespace in the second snapshot";
+      case BOUND_TO_PASSWORD ->
+          "keeps its current %s, because the matching password or key has changed too"
+              .formatted(note.values());
+      case BOUND_TO_SETTINGS ->
+          "keeps its current policies, because the old ones were granted with a different "
+              + note.values();
+      case LIFTS_REVOCATION -> "the old CRL lacks certificates that are now revoked";
+      case DESTROYED_LATER ->
+          "version %s, which had the old value, was destroyed after the second snapshot"
+              .formatted(note.values());
+      case TRIMMED ->
+          "its versions before %s were trimmed, so their ciphertexts can't be decrypted"
+              .formatted(note.values());
+      case NAME_TAKEN ->
+          note.other().equals(note.item())
+              ? "a different item now has its name"
+              : note.paths() + " now has its old name or path";
+      case ALIAS_TAKEN -> "its old alias conflicts with an alias of " + note.paths();
+      case CYCLE -> "can't rejoin %s, which is now its subgroup".formatted(note.paths());
+      case LINK_TO_NAMESAKE ->
+          "membership not recovered: the original %s was deleted, and a different %s now has that name"
+              .formatted(
+                  note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
+      case UNKNOWN_RECORD ->
+          "unrecognized record: the change could be damage, or routine work such as a password rotation";
+      case AUDIT_DEVICE ->
+          "A broken audit device can block the cluster, so re-enable it yourself, with the options from your own configuration.";
+      case NAMESPACE_DELETED ->
+          "Only 'restore' recovers an entire namespace. To get only its secrets, transit keys, CAs and policies, run 'bao namespace create', and then 'recover' with their paths.";
+      case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
+      case NAMESPACE_LOCKED ->
+          "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
+              + SafeText.word(note.other().text().replaceFirst("/$", ""));
+      case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
+      case FIXED_RECORD ->
+          "This is a salt, an engine's internal key, or an unrecognized record. Reverting it could make newer data unreadable. Recover the entire mount, or use 'restore'.";
+      case INCOMPLETE_ENGINE ->
+          "It was already being disabled in the first snapshot. Choose an earlier FROM.";
+      case KV_UPGRADED -> "It was upgraded from KV v1 to v2, which Vault can't revert.";
+      case REVOKED ->
+          "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
+      case KEPT_CREDENTIALS ->
+          "keeps its current %s, unless you %s"
+              .formatted(
+                  note.unquoted(),
+                  note.isUndo()
+                      ? "add --old-credentials " + note.ownPath()
+                      : "type its path with --overwrite --old-credentials");
+      case KEPT_SIGNING_KEYS ->
+          "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
+              + withOldCredentials(note);
+      case LINK_LEFT_OUT ->
+          "not linked to %s, which no longer exists or isn't selected".formatted(note.paths());
+      case LINKED_TO_COPY ->
+          "the recreated %s has the original's settings and aliases, so it gets the membership; if it is somebody else, exclude it"
+              .formatted(note.paths());
+      case ALREADY_DELETED ->
+          "was already deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
+      case EXPIRED -> "expired as scheduled before the incident";
+      case DESTROYED_VERSIONS ->
+          "its older versions (%s) stay destroyed. To read one, run:%s"
+              .formatted(note.values(), readVersion(note));
+      case REMOVED_VERSIONS ->
+          "the lower max_versions removed older versions (%s). To read one, run:%s"
+              .formatted(note.values(), readVersion(note));
+    };
+  }
+
+  /** Returns the ways to resolve the conflicts among the reasons of one path. */
+  static List<String> remedies(List<NoteText> reasons) {
+    Set<String> reverts = new LinkedHashSet<>();
+    Set<String> accepts = new LinkedHashSet<>();
+    for (NoteText note : reasons) {
+      if (note.note().code() instanceof Reason reason && reason.kind() == Reason.Kind.CONFLICT) {
+        FullPath path = reason == Reason.LINK_TO_NAMESAKE ? note.other() : note.item();
+        String when =
+            note.suggest().hasChangesBelow(path) ? ", once everything under it is reverted" : "";
+        reverts.add(revert(reason, note));
+        accepts.add(
+            "To keep it as is%s, add: --exclude %s".formatted(when, note.suggest().path(path)));
+      }
+    }
+    return Stream.concat(reverts.stream(), accepts.stream()).toList();
+  }
+
+  private static String revert(Reason reason, NoteText note) {
+    Suggestions suggest = note.suggest();
+    String only = suggest.only(note.item());
+    return switch (reason) {
+      case LINK_TO_NAMESAKE ->
+          "To add the membership anyway, run this afterwards:" + addMember(note);
+      case UNKNOWN_RECORD ->
+          "To revert it anyway, run:"
+              + (note.isUndo()
+                  ? suggest.undoUpToNow(only)
+                  : suggest.recover(note.item(), "--overwrite"));
+      case BOUND_TO_PASSWORD ->
+          "To revert it with the old password, run:" + withOldCredentials(note);
+      case LIFTS_REVOCATION ->
+          "To let those certificates log in again, run:"
+              + suggest.recover(note.item(), "--overwrite");
+      case TRIMMED ->
+          "To recover them under another name, run:"
+              + suggest.recover(
+                  note.item(), "--to " + suggest.path(note.item().resolve("-untrimmed")));
+      case ENGINE_DISABLED ->
+          "To recover the mount anyway, run:" + suggest.undoUpToNow("--path " + note.paths());
+      // Once the name is free, later edits of the item can stay.
+      case NAME_TAKEN ->
+          note.other().isFolder()
+              ? "To revert it anyway, move or disable %s, and run:%s"
+                  .formatted(note.paths(), suggest.undoUpToNow(only))
+              : "To revert it anyway, rename or delete %s, and run:%s"
+                  .formatted(note.paths(), suggest.undo(only));
+      case ALIAS_TAKEN ->
+          "To revert it anyway, delete that alias, and run:" + suggest.undoUpToNow(only);
+      case CYCLE ->
+          "To revert it anyway, remove that subgroup, and run:" + suggest.undoUpToNow(only);
+      case ENGINE_ELSEWHERE ->
+          "To revert it anyway, move the mount back, and run:" + suggest.undoUpToNow(only);
+      default -> "To revert it anyway, run:" + suggest.undoUpToNow(only);
+    };
+  }
+
+  /** The API replaces all members of a group, so the command reads them first. */
+  private static String addMember(NoteText note) {
+    FullPath member = note.note().paths().getLast();
+    return "\n  "
+        + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
+            .formatted(
+                note.suggest().path(note.note().paths().get(1)),
+                note.suggest().path(member),
+                isEntity(member) ? "member_entity_ids" : "member_group_ids");
+  }
+
+  private static boolean isEntity(FullPath path) {
+    return path.text().contains("identity/entity/name/");
+  }
+
+  private static String withOldCredentials(NoteText note) {
+    return note.suggest().undo("--path %1$s --old-credentials %1$s".formatted(note.ownPath()));
+  }
+
+  private static String readVersion(NoteText note) {
+    return note.suggest().readVersion(note.item(), note.note().values().getLast());
+  }
+}

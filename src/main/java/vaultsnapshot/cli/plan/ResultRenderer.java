@@ -1,0 +1,202 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Renders what a run has written, what is left, and the next steps.
+ *
+ * @param listsAll whether the output is for a script, or the user has asked for every item
+ */
+public record ResultRenderer(PlanReport report, RunResult result, Layout layout, boolean listsAll) {
+
+  /** Returns the lines for standard output. Scripts look for the words "Recovered" and "Undone". */
+  public List<Line> summary() {
+    if (!report.plan().canApply()
+        || result.status() == Status.CANCELLED
+        || result.status() == Status.OUT_OF_DATE) {
+      return result.status() == Status.COMPLETE || result.status() == Status.CANCELLED
+          ? text(nothingWritten(), Colour.NONE)
+          : List.of();
+    }
+    Sections sections = new Sections(report);
+    List<Section> kept =
+        new ArrayList<>(
+            sections.ofSkips(
+                notInSight(
+                    result.remaining().stream().filter(skip -> !skip.isFailure()).toList())));
+    kept.addAll(sections.ofExcluded());
+    List<Line> lines = new ArrayList<>(fit(kept));
+    AccessTexts.destroyAdvice(
+            report.plan().changes().stream()
+                .filter(PlannedChange::pause)
+                .flatMap(change -> change.access().stream())
+                .toList(),
+            report.cluster().namespace())
+        .ifPresent(advice -> lines.addAll(text(advice, Colour.NONE)));
+    result
+        .notices()
+        .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
+    boolean isUndo = report.operation() == PlanReport.Operation.UNDO;
+    List<PlannedChange> written = written().toList();
+    for (PlannedChange change : written) {
+      boolean isOnlyOne = result.written().size() == 1;
+      if (listsAll ? change.pause() || isOnlyOne : isOnlyOne && !isUndo) {
+        lines.add(
+            new Line(
+                "Recovered %s.".formatted(report.suggestions().path(change.path())), Colour.GREEN));
+      }
+    }
+    String count = Amounts.count(result.written().size(), "item");
+    if (result.written().size() > 1 && (listsAll || !isUndo)) {
+      lines.add(new Line("Recovered %s.".formatted(count), Colour.GREEN));
+    }
+    if (isUndo && result.status() == Status.COMPLETE) {
+      lines.addAll(
+          text(
+              "Undone. Reverted %s to %s.%s"
+                  .formatted(
+                      count, Times.full(report.snapshots().getFirst().takenAt()), reminders()),
+              Colour.GREEN));
+    }
+    return lines;
+  }
+
+  private String nothingWritten() {
+    if (result.status() == Status.CANCELLED) {
+      return "Nothing was changed.";
+    }
+    if (report.operation() == PlanReport.Operation.UNDO) {
+      return "There is nothing to undo." + reminders();
+    }
+    return "Nothing was changed."
+        + (report.plan().skipped().isEmpty() && report.excluded().isEmpty()
+            ? " If something is missing or wrong, it already was in this snapshot, so choose an earlier one with --snapshot. To find out when it changed, run 'vault-snapshot diff --since 7d'."
+            : "");
+  }
+
+  private Stream<PlannedChange> written() {
+    Set<FullPath> paths = new HashSet<>(result.written());
+    return report.plan().changes().stream().filter(change -> paths.contains(change.path()));
+  }
+
+  /**
+   * Returns the lines for standard error. Absent paths are reported by the search of older
+   * snapshots.
+   */
+  public List<Line> failures() {
+    List<Skip> failures =
+        result.remaining().stream()
+            .filter(skip -> skip.isFailure() && skip.category() != Category.ABSENT)
+            .toList();
+    List<String> counts = new ArrayList<>(countFailures(failures));
+    if (result.notices().contains(Notice.CLUSTER_NEEDS_ATTENTION.note())) {
+      counts.add("the cluster needs attention");
+    }
+    if (counts.isEmpty()) {
+      return List.of();
+    }
+    List<Skip> listed = notInSight(failures);
+    List<Line> lines = new ArrayList<>(fit(new Sections(report).ofSkips(listed)));
+    if (result.status() == Status.OUT_OF_DATE) {
+      lines.addAll(
+          text(
+              "The saved plan is out of date, so nothing was changed. Create a new plan with --out, and review it again.",
+              Colour.RED));
+      return lines;
+    }
+    if (!result.written().isEmpty()) {
+      counts.addFirst(result.written().size() + " written");
+    }
+    lines.addAll(
+        text(
+            "%sNot everything is %s: %s.%s%s"
+                .formatted(
+                    report.plan().canApply() ? "" : "Nothing was changed. ",
+                    report.operation() == PlanReport.Operation.UNDO ? "undone" : "recovered",
+                    String.join(", ", counts),
+                    listed.size() < failures.size() ? " See the plan above." : "",
+                    reminders()),
+            Colour.RED));
+    return lines;
+  }
+
+  /**
+   * On a terminal, the plan is still on the screen. A script may log only one of the two streams.
+   */
+  private List<Skip> notInSight(List<Skip> skips) {
+    Set<Skip> planned = new HashSet<>(report.plan().skipped());
+    return skips.stream()
+        .filter(skip -> (listsAll && skip.isFailure()) || !planned.contains(skip))
+        .toList();
+  }
+
+  public static List<String> countFailures(List<Skip> failures) {
+    return failures.stream()
+        .collect(Collectors.groupingBy(Skip::category, TreeMap::new, Collectors.counting()))
+        .entrySet()
+        .stream()
+        .map(count ->
+            switch (count.getKey()) {
+              case BLOCKER -> Amounts.count(count.getValue(), "blocker");
+              case CONFLICT -> Amounts.count(count.getValue(), "conflict");
+              case NEEDS_REPAIR -> count.getValue() + " to repair manually";
+              case ABSENT -> count.getValue() + " not in the snapshot";
+              case FAILED, KEPT, OMITTED, ADDED -> count.getValue() + " that can't be written";
+            })
+        .toList();
+  }
+
+  /** Repeats what somebody would miss who reads only the last line. */
+  private String reminders() {
+    long credentials =
+        countRemaining(Reason.KEPT_CREDENTIALS) + countRemaining(Reason.KEPT_SIGNING_KEYS);
+    long versions = countRemaining(Reason.REMOVED_VERSIONS);
+    return (credentials == 0
+            ? ""
+            : " The changed credentials of %s were not reverted."
+                .formatted(Amounts.count(credentials, "item")))
+        + (versions == 0
+            ? ""
+            : " Older versions of %s are still missing; the plan shows how to read them."
+                .formatted(Amounts.count(versions, "secret")));
+  }
+
+  private long countRemaining(Reason reason) {
+    return result.remaining().stream()
+        .flatMap(skip -> skip.reasons().stream())
+        .filter(note -> note.is(reason))
+        .count();
+  }
+
+  private List<Line> fit(List<Section> sections) {
+    return listsAll
+        ? Section.unfolded(sections, layout)
+        : FoldedSections.fit(
+            sections,
+            layout,
+            Folding.RESULT_LINES / 2,
+            "This list is shortened. To see everything, run the command again with --all.");
+  }
+
+  private List<Line> text(String text, Colour colour) {
+    return Line.wrap("", text, colour, layout);
+  }
+}

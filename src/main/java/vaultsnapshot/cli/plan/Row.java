@@ -1,0 +1,116 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.recovery.plan.FieldDiff;
+
+/**
+ * One path in a plan or a result.
+ *
+ * @param path as the user types it, without quotes
+ * @param notes is only called if there is room for them
+ */
+record Row(
+    Marker marker,
+    String path,
+    boolean pause,
+    List<FieldDiff> fields,
+    Supplier<List<String>> notes) {
+  static final String DETAILS = "      ";
+
+  /** Output that isn't wrapped still gets one detail per line beyond this width. */
+  private static final int PLAIN_WIDTH = 100;
+
+  enum Marker {
+    CREATE("+", Colour.GREEN),
+    UPDATE("~", Colour.YELLOW),
+    REPLACE("-/+", Colour.YELLOW),
+    DELETE("-", Colour.RED),
+    FAILURE("!", Colour.RED),
+    UNTOUCHED(" ", Colour.NONE);
+
+    final String sign;
+    final Colour colour;
+
+    Marker(String sign, Colour colour) {
+      this.sign = sign;
+      this.colour = colour;
+    }
+
+    String before(String label, boolean pause) {
+      return "  " + sign + " " + label + (pause ? " [pause]" : "");
+    }
+  }
+
+  /** Returns the path with all details, on one line if they fit there. */
+  List<Line> lines(Layout layout) {
+    List<String> details = details();
+    String start = marker.before(SafeText.word(path), pause);
+    String joined = (start + "  " + String.join("; ", details)).stripTrailing();
+    List<Line> lines = new ArrayList<>();
+    if (joined.length() <= (layout.isPlain() ? PLAIN_WIDTH : layout.width())
+        && !joined.contains("\n")) {
+      lines.add(new Line(joined, marker.colour));
+    } else {
+      lines.add(new Line(start, marker.colour));
+      details.forEach(detail -> lines.addAll(Line.wrap(DETAILS, detail, Colour.NONE, layout)));
+    }
+    for (FieldDiff field : fields) {
+      if (field instanceof FieldDiff.Document policy) {
+        lines.addAll(PolicyDiff.render(DETAILS, policy.before(), policy.after(), layout));
+      }
+    }
+    return lines;
+  }
+
+  /** Returns the path with as much of its details as fits on one line. */
+  Line summary(Layout layout) {
+    List<Line> all = lines(layout);
+    if (all.size() == 1) {
+      return all.getFirst();
+    }
+    String start = marker.before(SafeText.word(path), pause);
+    String details = " " + String.join("; ", details()).lines().findFirst().orElse("") + " ";
+    int end =
+        Math.max(0, details.lastIndexOf(' ', layout.width() - start.length() - "  ...".length()));
+    return new Line(start + " " + details.substring(0, end) + " ...", marker.colour);
+  }
+
+  private List<String> details() {
+    return Stream.concat(
+            fields.stream().map(Row::describe).filter(text -> !text.isEmpty()),
+            notes.get().stream())
+        .toList();
+  }
+
+  private static String describe(FieldDiff field) {
+    String name = SafeText.word(field.name());
+    return switch (field) {
+      case FieldDiff.Value value ->
+          "%s: %s -> %s"
+              .formatted(name, SafeText.word(value.before()), SafeText.word(value.after()));
+      case FieldDiff.Members list when list.removed().isEmpty() && list.added().isEmpty() ->
+          name + " (reordered)";
+      case FieldDiff.Members list ->
+          name + ":" + members(" -", list.removed()) + members(" +", list.added());
+      case FieldDiff.Sensitive secret ->
+          switch (secret.edit()) {
+            case ADD -> "add " + name + " (sensitive)";
+            case CHANGE -> name + " (sensitive)";
+            case REMOVE -> "remove " + name + " (sensitive)";
+          };
+      case FieldDiff.Document _ -> "";
+    };
+  }
+
+  private static String members(String sign, List<String> members) {
+    return members.stream()
+        .map(member -> sign + SafeText.word(member))
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,183 @@
+package vaultsnapshot.cli.plan;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Layout.Colour;
+import vaultsnapshot.core.text.Amounts;
+
+/** Rows with the same marker that a folded plan shows under their common prefix. */
+final class RowGroup {
+  /** No screen has room for a line for each of more rows. */
+  private static final int MAX_ROWS = 40;
+
+  /** Nor for more names. */
+  private static final int MAX_NAMES = 1_000;
+
+  /** What the items below a prefix are called. */
+  private static final Map<String, String> NOUNS =
+      Map.of(
+          "(.*/)?auth/.+/users/",
+          "user",
+          "(.*/)?auth/.+/roles?/",
+          "role",
+          "(.*/)?sys/policies/(acl|password)/",
+          "policy",
+          "(.*/)?identity/entity/name/",
+          "entity",
+          "(.*/)?identity/group/name/",
+          "group");
+
+  enum Detail {
+    NAMES,
+    SUMMARIES,
+    EVERYTHING
+  }
+
+  private final List<Row> rows;
+  private final String prefix;
+
+  private RowGroup(List<Row> rows) {
+    this.rows = rows;
+    String common = parentOf(rows.getFirst().path());
+    for (Row row : rows) {
+      while (!parentOf(row.path()).startsWith(common)) {
+        common = parentOf(common);
+      }
+    }
+    this.prefix = common;
+  }
+
+  private static String parentOf(String path) {
+    return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
+  }
+
+  /**
+   * Splits rows into at most {@code limit} groups, but at least one for each marker. Small groups
+   * are split first, so that a few policies don't vanish among many users.
+   */
+  static List<RowGroup> of(List<Row> rows, int limit) {
+    Queue<RowGroup> open = new PriorityQueue<>(Comparator.comparingInt(RowGroup::size));
+    open.addAll(groupedBy(rows, Row::marker));
+    List<RowGroup> groups = new ArrayList<>();
+    while (!open.isEmpty()) {
+      RowGroup group = open.remove();
+      List<RowGroup> parts = groupedBy(group.rows, group::nextSegment);
+      if (parts.size() > 1 && groups.size() + open.size() + parts.size() <= limit) {
+        open.addAll(parts);
+      } else {
+        groups.add(group);
+      }
+    }
+    groups.sort(Comparator.comparing(group -> group.rows.getFirst().path()));
+    return groups;
+  }
+
+  private static List<RowGroup> groupedBy(List<Row> rows, Function<Row, Object> key) {
+    return rows.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(RowGroup::new)
+        .toList();
+  }
+
+  private String nextSegment(Row row) {
+    String rest = parentOf(row.path()).substring(prefix.length());
+    return rest.substring(0, rest.indexOf('/') + 1);
+  }
+
+  int size() {
+    return rows.size();
+  }
+
+  /** Returns nothing if the group is far too large for this detail. */
+  Optional<List<Line>> show(Detail detail, Layout layout) {
+    if (size() > (detail == Detail.NAMES ? MAX_NAMES : MAX_ROWS)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        switch (detail) {
+          case NAMES ->
+              size() == 1 ? List.of(rows.getFirst().summary(layout)) : names(size(), layout);
+          case SUMMARIES -> rows.stream().map(row -> row.summary(layout)).toList();
+          case EVERYTHING -> rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
+        });
+  }
+
+  /**
+   * Shows as many names as fit, or the first details of a single row. It always takes at least one
+   * line.
+   */
+  List<Line> cutTo(int height, Layout layout) {
+    if (size() == 1) {
+      return cut(rows.getFirst(), height, layout);
+    }
+    int count = 0;
+    while (count < Math.min(size(), MAX_NAMES)
+        && Line.height(names(count + 1, layout), layout) <= height) {
+      count++;
+    }
+    return names(count, layout);
+  }
+
+  private static List<Line> cut(Row row, int height, Layout layout) {
+    List<Line> all = row.lines(layout);
+    if (Line.height(all, layout) <= height) {
+      return all;
+    }
+    int count = Math.min(all.size(), height);
+    // A line that announces a command is useless without it.
+    while (count > 0
+        && (Line.height(all.subList(0, count), layout) >= height
+            || all.get(count - 1).text().endsWith(":"))) {
+      count--;
+    }
+    Line rest =
+        new Line(
+            Row.DETAILS + "... " + Amounts.count(all.size() - count, "more line"), Colour.NONE);
+    return count < 2
+        ? List.of(row.summary(layout))
+        : Stream.concat(all.stream().limit(count), Stream.of(rest)).toList();
+  }
+
+  private List<Line> names(int count, Layout layout) {
+    Row.Marker marker = rows.getFirst().marker();
+    String noun =
+        NOUNS.entrySet().stream()
+            .filter(each -> prefix.matches(each.getKey()))
+            .map(Map.Entry::getValue)
+            .findFirst()
+            .orElse("item");
+    List<Line> lines = new ArrayList<>();
+    StringBuilder line =
+        new StringBuilder(
+            marker.before(
+                prefix.isEmpty() ? "(several mounts)" : SafeText.word(prefix),
+                rows.stream().anyMatch(Row::pause)));
+    line.append("  ").append(Amounts.count(size(), noun)).append(count == 0 ? "" : ":");
+    for (int i = 0; i < count; i++) {
+      String name = SafeText.word(rows.get(i).path().substring(prefix.length()));
+      if (i < size() - 1) {
+        name += i < count - 1 ? "," : ", ...";
+      }
+      if (line.length() + 1 + name.length() > layout.width()) {
+        lines.add(new Line(line.toString(), marker.colour));
+        line = new StringBuilder(Row.DETAILS + name);
+      } else {
+        line.append(' ').append(name);
+      }
+    }
+    lines.add(new Line(line.toString(), marker.colour));
+    return lines;
+  }
+}

@@ -1,0 +1,38 @@
+package vaultsnapshot.cli.plan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Printable;
+
+/**
+ * Quotes text from a cluster, so that it can neither control the terminal nor pass for a line of
+ * the plan.
+ */
+final class SafeText {
+  /** A longer word can reach the terminal's edge, and its rest would then start a line. */
+  private static final int MAX_WITH_SPACES = 48;
+
+  private static final Pattern SPACE = Pattern.compile("[\\p{Zs}\\u2800\\u3164]");
+
+  private SafeText() {}
+
+  /** Returns one shell word. */
+  static String word(String text) {
+    String quoted = Printable.shellWord(text);
+    if (quoted.length() <= MAX_WITH_SPACES || !SPACE.matcher(quoted).find()) {
+      return quoted;
+    }
+    return SPACE
+        .matcher(quoted.startsWith("$") ? quoted : "$" + quoted.replace("\\", "\\\\"))
+        .replaceAll(
+            space -> HexFormat.of().withPrefix("\\\\x").formatHex(space.group().getBytes(UTF_8)));
+  }
+
+  static String words(Collection<String> texts) {
+    return texts.stream().map(SafeText::word).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,77 @@
+package vaultsnapshot.cli.plan;
+
+import vaultsnapshot.recovery.plan.SideEffect;
+
+/** The wording for what a write does beyond changing fields. */
+final class SideEffectTexts {
+  private SideEffectTexts() {}
+
+  static String of(SideEffect code, NoteText note) {
+    return switch (code) {
+      case RECREATED -> "was deleted and recreated since the snapshot";
+      case LOSES_VALUE -> "Vault keeps no copy of the current value";
+      case KEEPS_VERSION -> "version %s stays in its history".formatted(note.values());
+      case DESTROYS_VERSIONS -> "with this max_versions, the next write destroys older versions";
+      case DELETED_AFTER -> "Vault will delete the new version after " + note.values();
+      case REPLACES_EXPIRING_VERSION -> "the current version is scheduled for deletion";
+      case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
+      case METADATA_ONLY -> "metadata only, because it had no version";
+      case UNDELETES_VERSIONS ->
+          "cancels the deletion that delete_version_after set for version " + note.values();
+      case SHARED_PATH ->
+          note.item().text().contains("identity/")
+              ? "changes the entity or group that has this name now"
+              : "changes the engine's configuration, which shares its path with a secret";
+      case EXPIRES_AT -> "expires at " + note.values();
+      case UNAUTHENTICATED -> "can be run without a token";
+      case RESETS_TO_DEFAULTS -> "resets it to the defaults";
+      case REPLACES_DEFAULTS -> "replaces the defaults";
+      case UNRECOGNIZED_RECORD -> "unrecognized record, which could be a used one-time credential";
+      case WITH_SECRET_IDS ->
+          "with %s, even if destroyed or used up since".formatted(note.count(0, "secret ID"));
+      case WITH_CREDENTIALS -> "with its credentials from the snapshot";
+      case REPLACES_CREDENTIALS ->
+          "reverts its %s; the current credentials may stop working".formatted(note.unquoted());
+      case REFILLS_CREDENTIALS -> "recovers its erased " + note.unquoted();
+      case INVALIDATES_SECRET_IDS -> "invalidates " + note.count(0, "current secret ID");
+      case DESTROYS_KEY ->
+          "permanently deletes the current key, so anything it encrypted or signed becomes unusable";
+      case RENAMES_KEY ->
+          "the current key is renamed to %s; use that name for anything it encrypted or signed"
+              .formatted(note.paths());
+      case ADDS_KEY_VERSIONS -> "adds the key versions that only the snapshot has";
+      case IMPORTS_KEY -> "imports the key, unless Vault already has it";
+      case SETS_DEFAULT_ISSUER -> "makes the snapshot's default issuer the default again";
+      case ORIGINAL_ID -> "with its original ID";
+      case NEW_ID -> "gets a new ID";
+      case TAKES_ALIAS -> "takes its alias from the auto-created " + note.values();
+      case DELETES_LOGIN_ENTITY ->
+          "deletes the auto-created %s, which has its alias; that entity's tokens stop working"
+              .formatted(note.values());
+      case DELETES_ENTITY -> "deletes the recreated entity, whose tokens stop working";
+      case DELETES_GROUP -> "deletes the recreated group, whose members lose its policies";
+
+      case JOINS_GROUPS -> "rejoins groups: " + note.values();
+      case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();
+      case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";
+      case MATCHED_BY_NAME ->
+          "%s is matched by name only, because the snapshot is from another cluster"
+              .formatted(note.paths());
+      case WHOLE_MOUNT -> "entire %s mount".formatted(note.values());
+      case WITH_ITEMS -> "includes " + note.values();
+      case WITHOUT_ITEMS -> "without %s that you didn't select".formatted(note.count(0, "item"));
+      case REPLACES_EMPTY_MOUNT ->
+          "replaces the current, empty %s mount and its settings".formatted(note.values());
+      case MOVES_MOUNT_ASIDE -> "the current mount moves to " + note.paths();
+      case MOVES_MOUNT -> "moves back from " + note.paths();
+      case REVOKES_LEASES ->
+          "revokes its leases and tokens"
+              + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
+      case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
+      case REATTACHES_QUOTA -> "applies to its original mount again";
+      case ROTATES_PASSWORD -> "rotates its password";
+      case REBUILDS_CRL -> "rebuilds its missing CRL";
+      case CHECKS_IN_ACCOUNTS -> "checks in its recovered accounts, which rotates their passwords";
+    };
+  }
+}

@@ -1,0 +1,60 @@
+package vaultsnapshot.cli.plan;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.TimeWindow;
+
+/** Formats the times in a plan. All are in UTC. */
+final class Times {
+  private static final DateTimeFormatter FULL =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private Times() {}
+
+  static String full(Instant time) {
+    return FULL.format(time) + " UTC";
+  }
+
+  static String withAge(Instant time, Instant now) {
+    Duration age = Duration.between(time, now);
+    if (age.toMinutes() < 1) {
+      return full(time);
+    }
+    String amount =
+        age.toHours() < 2
+            ? Amounts.count(age.toMinutes(), "minute")
+            : Amounts.count(age.toHours(), "hour");
+    return "%s, %s ago"
+        .formatted(full(time), age.toDays() < 2 ? amount : Amounts.count(age.toDays(), "day"));
+  }
+
+  /** Returns for example "outside 13:40-13:45". */
+  static String outside(TimeWindow window) {
+    Optional<String> start = window.start().map(time -> brief(time, window));
+    Optional<String> end = window.end().map(time -> brief(time, window));
+    if (start.isPresent() && end.isPresent()) {
+      return "outside " + start.get() + "-" + end.get();
+    }
+    return start.map("before "::concat).or(() -> end.map("after "::concat)).orElse("");
+  }
+
+  static String list(List<Instant> times, TimeWindow window) {
+    return times.stream()
+        .map(time -> brief(time, window))
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Omits the date if the window starts on that day. */
+  private static String brief(Instant time, TimeWindow window) {
+    String day = FULL.format(window.start().or(window::end).orElse(time)).replaceFirst(" .*", " ");
+    return FULL.format(time).replace(day, "").replaceFirst(":00$", "");
+  }
+}

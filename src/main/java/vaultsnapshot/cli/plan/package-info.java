@@ -1,0 +1,9 @@
+/**
+ * Renders the plans and results of {@code recover} and {@code undo} as text or JSON, and reads
+ * saved plans. Nothing here contacts a server. Start reading at {@link
+ * vaultsnapshot.cli.plan.PlanRenderer}.
+ */
+@NullMarked
+package vaultsnapshot.cli.plan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,48 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.write.pause.PausePlan;
+
+/** The options with which a user accepts a pause. */
+final class PauseOptions {
+  @Option(
+      names = "--confirm",
+      paramLabel = "HOST",
+      description = "Confirm without a prompt. HOST must be the cluster's host name.")
+  private Optional<String> confirmed = Optional.empty();
+
+  @Option(
+      names = "--allow-lost-writes",
+      description = "Continue even if writes made during the pause will be lost.")
+  private boolean mayLoseWrites;
+
+  Optional<String> confirmed() {
+    return confirmed;
+  }
+
+  PausePlan applyTo(PausePlan plan) {
+    return mayLoseWrites ? plan.allowingLostWrites() : plan;
+  }
+
+  void requireFeasible(PausePlan plan) throws ExplainedException {
+    if (!mayLoseWrites && plan.schedule().isHopeless()) {
+      throw new ExplainedException(ScheduleTexts.refusal(plan.schedule()));
+    }
+  }
+
+  /** On a terminal, a wrong {@code --confirm} must show before the key holders are called. */
+  void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
+    if (confirmed.isPresent() && access.context().terminal()) {
+      Optional<TargetCluster> target = Task.unlessRefused(() -> TargetCluster.read(access.logIn()));
+      if (target.isPresent()) {
+        HostConfirmation.require(access.context(), target.get(), confirmed, "", Optional.empty());
+      }
+    }
+  }
+}

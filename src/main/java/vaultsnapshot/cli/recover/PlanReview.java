@@ -1,0 +1,326 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.PlanMacs;
+import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.SavedPlan;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Shows a plan and gets it approved. At a prompt, the user can first read all of it, narrow it, or
+ * save it.
+ */
+final class PlanReview {
+  private static final int PAGE_LINES = 38;
+
+  /** A typo shouldn't send for the key holders again. */
+  private static final int ATTEMPTS = 3;
+
+  private final PlanDialog dialog;
+  private final CommandContext context;
+  private final Set<FullPath> excluded;
+  private PreparedRun run;
+  private PlanReport report;
+
+  PlanReview(PlanDialog dialog, PreparedRun run, Collection<FullPath> excluded)
+      throws IOException, InterruptedException {
+    this.dialog = dialog;
+    this.context = dialog.context();
+    this.excluded = new HashSet<>(excluded);
+    this.run = run;
+    this.report = reportOf(run);
+  }
+
+  private PlanReport reportOf(PreparedRun planned) throws IOException, InterruptedException {
+    return planned
+        .report(
+            planned
+                .pause()
+                .map(pause ->
+                    PauseTexts.downtime(
+                        dialog.pauseOptions().applyTo(pause), planned.source().isAuthentic())))
+        .excluding(excluded);
+  }
+
+  PreparedRun run() {
+    return run;
+  }
+
+  PlanReport report() {
+    return report;
+  }
+
+  void show() throws IOException, InterruptedException {
+    dialog.runRecord().planned(report);
+    Plan plan = report.plan();
+    boolean foundNothing =
+        plan.changes().isEmpty()
+            && plan.unchanged() == 0
+            && !plan.skipped().isEmpty()
+            && plan.skipped().stream().allMatch(skip -> skip.category() == Skip.Category.ABSENT)
+            && plan.notices().isEmpty();
+    if (!foundNothing && (!dialog.options().json() || prompts())) {
+      print(
+          dialog.options().listsAll(context)
+              ? renderer().complete()
+              : renderer().folded(prompts() ? "type d" : "add --all"));
+    }
+  }
+
+  private PlanRenderer renderer() {
+    return new PlanRenderer(report, context.layouts().out(), context.clock().instant());
+  }
+
+  private void print(List<Line> lines) {
+    Line.print(lines, context.out(), context.layouts().out());
+  }
+
+  private boolean prompts() throws IOException, InterruptedException {
+    return context.terminal()
+        && !dialog.options().dryRun()
+        && run.plan().canApply()
+        && (needsYes() || hostToType().isPresent());
+  }
+
+  private boolean needsYes() throws IOException, InterruptedException {
+    return run.approval(dialog.pauseOptions()).needsYes() && !dialog.hasYes();
+  }
+
+  private Optional<TargetCluster> hostToType() throws IOException, InterruptedException {
+    return run.approval(dialog.pauseOptions())
+        .host()
+        .filter(_ -> dialog.pauseOptions().confirmed().isEmpty());
+  }
+
+  void requireFeasiblePause() throws IOException, InterruptedException {
+    if (run.pause().isPresent()) {
+      dialog.pauseOptions().requireFeasible(run.pause().get());
+    }
+  }
+
+  /** Returns false if the user declines. A plan that writes nothing needs no approval. */
+  boolean approve() throws IOException, InterruptedException {
+    requireFeasiblePause();
+    if (prompts()) {
+      return prompt();
+    }
+    if (!run.plan().canApply()) {
+      return true;
+    }
+    // Scripts answer this question on standard input, even if they also pass --confirm.
+    if (needsYes() && !context.confirms("Apply?")) {
+      return false;
+    }
+    confirmHost(dialog.pauseOptions().confirmed());
+    return true;
+  }
+
+  private void confirmHost(Optional<String> answer) throws IOException, InterruptedException {
+    Optional<TargetCluster> host = run.approval(dialog.pauseOptions()).host();
+    if (host.isPresent()) {
+      HostConfirmation.require(context, host.get(), answer, "apply this plan", Optional.empty());
+    }
+  }
+
+  /**
+   * Once it has begun, only an answer applies a plan, even if options would approve the narrowed
+   * one.
+   */
+  private boolean prompt() throws IOException, InterruptedException {
+    int mistakes = 0;
+    while (run.plan().canApply()) {
+      Optional<TargetCluster> host = hostToType();
+      context.print("Options: [d]etails, %s[s]ave, [q]uit".formatted(exclusionOptions()));
+      String answer =
+          context.askForLine(
+              host.map(cluster ->
+                      "To apply, type the cluster's host name (%s): "
+                          .formatted(cluster.hostNames().getFirst()))
+                  .orElse("Apply? [y/N] "),
+              "an answer");
+      if (host.map(TargetCluster::hostNames).orElse(List.of("y", "yes")).stream()
+          .anyMatch(answer::equalsIgnoreCase)) {
+        confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        return true;
+      }
+      if (answer.matches("(?i)q|quit|n|no") || (answer.isEmpty() && host.isEmpty())) {
+        return false;
+      }
+      if (handle(answer)) {
+        mistakes = 0;
+      } else if (++mistakes < ATTEMPTS) {
+        // The answer can be an unseal key, so it isn't repeated.
+        context.warn(
+            host.isPresent()
+                ? "That is neither the host name nor an option."
+                : "Type y, n, or one of the options.");
+      } else {
+        confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A narrower plan can write other things than the saved one, such as an entity with a new ID. */
+  private boolean mayExclude() {
+    return dialog.saved().isEmpty();
+  }
+
+  private String exclusionOptions() {
+    if (!mayExclude()) {
+      return "";
+    }
+    return "[e]xclude, " + (writtenOutside().isEmpty() ? "" : "exclude [o]utside your times, ");
+  }
+
+  private Set<FullPath> writtenOutside() {
+    return run.plan().changes().stream()
+        .filter(change -> !change.writtenOutside().isEmpty())
+        .map(PlannedChange::path)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Runs an option, which may have its arguments on the same line. Returns false if there is no
+   * such option.
+   */
+  private boolean handle(String answer) throws IOException, InterruptedException {
+    String[] words = (answer + " ").split("\\s", 2);
+    String option = words[0].toLowerCase(Locale.ROOT);
+    String argument = words[1].strip();
+    try {
+      if (option.matches("d|details")) {
+        showDetails(pathsIn(argument));
+      } else if (option.matches("e|exclude") && mayExclude()) {
+        exclude(pathsIn(orAsk(argument, "Paths to exclude, separated by spaces: ")));
+      } else if (option.matches("o|outside") && mayExclude() && !writtenOutside().isEmpty()) {
+        narrow(run.withholding(writtenOutside()), writtenOutside());
+      } else if (option.matches("s|save")) {
+        saveAs(orAsk(argument, "Save the plan as [plan.json]: "));
+      } else {
+        return false;
+      }
+    } catch (InvalidInputException mistake) {
+      context.warn(Failures.message(mistake));
+    }
+    return true;
+  }
+
+  private String orAsk(String argument, String question) throws IOException, InterruptedException {
+    return argument.isEmpty() ? context.askForLine(question, "an answer") : argument;
+  }
+
+  private List<FullPath> pathsIn(String answer) {
+    return PathList.words(answer).stream()
+        .map(path ->
+            FullPath.of(context.namespace(), WantedPath.of(path.replaceFirst("^/+", "")).path()))
+        .toList();
+  }
+
+  /** A typed path means an item and everything below it. */
+  private static Predicate<FullPath> under(List<FullPath> typed) {
+    return path -> !Collections.disjoint(typed, Choice.waysToType(path));
+  }
+
+  private void showDetails(List<FullPath> paths) throws IOException, InterruptedException {
+    List<Line> lines = paths.isEmpty() ? renderer().complete() : renderer().detailsOf(under(paths));
+    if (lines.isEmpty()) {
+      context.warn("The plan has nothing at that path.");
+    }
+    for (int start = 0; start < lines.size(); start += PAGE_LINES) {
+      if (start > 0
+          && !context
+              .ask(
+                  "Line %d of %d. Enter for more, q to go back ('d PATH' then shows one path): "
+                      .formatted(start, lines.size()),
+                  "an answer")
+              .isEmpty()) {
+        return;
+      }
+      print(lines.subList(start, Math.min(lines.size(), start + PAGE_LINES)));
+    }
+  }
+
+  private void exclude(List<FullPath> typed) throws IOException, InterruptedException {
+    PreparedRun narrowed = run;
+    for (FullPath path : typed) {
+      try {
+        if (run.plan().paths().noneMatch(under(List.of(path)))) {
+          narrowed = narrowed.excluding(path);
+        }
+      } catch (InvalidInputException unknown) {
+        context.warn(
+            "%s matches nothing in this plan, so nothing was excluded. Type the full path, such as %s"
+                .formatted(
+                    typed.size() == 1 ? "That path" : "Path " + (typed.indexOf(path) + 1),
+                    Printable.shellWord(
+                        run.plan().changes().getFirst().path().typedIn(context.namespace()))));
+        return;
+      }
+    }
+    Set<FullPath> listed = run.plan().paths().filter(under(typed)).collect(Collectors.toSet());
+    if (!typed.isEmpty()) {
+      narrow(listed.isEmpty() ? narrowed : narrowed.withholding(listed), listed);
+    }
+  }
+
+  private void narrow(PreparedRun narrowed, Set<FullPath> withheld)
+      throws IOException, InterruptedException {
+    report = reportOf(narrowed).excluding(withheld);
+    run = narrowed;
+    excluded.addAll(withheld);
+    context.print("");
+    show();
+    requireFeasiblePause();
+  }
+
+  private void saveAs(String name) {
+    try {
+      save(
+          Path.of(
+              name.isEmpty()
+                  ? "plan.json"
+                  : name.replaceFirst(
+                      "^~(?=/)", Matcher.quoteReplacement(System.getProperty("user.home")))));
+    } catch (ExplainedException failure) {
+      context.warn(Failures.message(failure));
+    }
+  }
+
+  void save(Path file) throws ExplainedException {
+    SavedPlan.write(
+        file,
+        report,
+        run.request(),
+        new PlanMacs(run.source().keyring(), report, run.request())::of);
+    context.printData(
+        "Saved the plan. To apply it later, run:"
+            + report.suggestions().apply(report.operation(), file));
+  }
+}

@@ -1,0 +1,49 @@
+package vaultsnapshot.cli.recover;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
+import vaultsnapshot.recovery.recover.plan.Selection;
+import vaultsnapshot.recovery.recover.plan.WantedPath;
+
+/**
+ * A {@link RecoveryRequest} as a saved plan stores it. Its lists have a fixed order, because the
+ * MACs cover it.
+ */
+record RecoverArguments(
+    List<WantedPath> paths,
+    List<String> exclude,
+    List<WantedPath> typed,
+    List<WantedPath> oldCredentials,
+    Optional<Long> secretVersion,
+    List<Permission> permissions) {
+
+  RecoverArguments {
+    if (paths.isEmpty()) {
+      throw new IllegalArgumentException("A request needs a path");
+    }
+  }
+
+  static RecoverArguments of(RecoveryRequest request) {
+    return new RecoverArguments(
+        request.selection().paths(),
+        request.selection().excluded().stream().sorted().toList(),
+        request.typed().paths(),
+        request.oldCredentials().paths(),
+        request.version(),
+        request.permissions().stream().sorted().toList());
+  }
+
+  RecoveryRequest toRequest(DataApi api) {
+    return new RecoveryRequest(
+        api,
+        new Selection(paths, exclude),
+        Selection.of(typed),
+        Selection.of(oldCredentials),
+        secretVersion,
+        Set.copyOf(permissions));
+  }
+}

@@ -1,0 +1,130 @@
+package vaultsnapshot.cli.recover;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.JsonFile;
+import vaultsnapshot.cli.plan.PlanJson;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.vault.DataApi;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+
+/**
+ * The JSON document of a run, however it ends. {@code --json} prints it. A pause also saves it next
+ * to its backup, because Vault's audit log doesn't show what a pause writes.
+ */
+final class RunRecord implements AutoCloseable {
+  private final CommandContext context;
+  private final Operation operation;
+  private final boolean isPrinted;
+
+  private Optional<PlanReport> report = Optional.empty();
+  private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
+  private JsonObject run = new JsonObject();
+  private Optional<Path> file = Optional.empty();
+
+  RunRecord(CommandContext context, Operation operation, boolean isPrinted) {
+    this.context = context;
+    this.operation = operation;
+    this.isPrinted = isPrinted;
+  }
+
+  /** Returns the context for everything else that the command prints. */
+  CommandContext textContext() {
+    return isPrinted ? context.withTextOnStandardError() : context;
+  }
+
+  void planned(PlanReport plan) {
+    report = Optional.of(plan);
+  }
+
+  void endDryRun() {
+    result = Optional.empty();
+  }
+
+  void start(DataApi api) throws IOException, InterruptedException {
+    boolean isRead = isPrinted || report.flatMap(PlanReport::downtime).isPresent();
+    JsonObject token =
+        isRead
+            ? Task.unlessRefused(() -> api.read("auth/token/lookup-self").orElse(Json.of()))
+                .orElse(Json.of())
+            : Json.of();
+    run =
+        Json.of(
+            "user",
+            System.getProperty("user.name", ""),
+            "tokenName",
+            Json.text(token, "display_name"),
+            "entityId",
+            Json.text(token, "entity_id").filter(id -> !id.isEmpty()),
+            "startedAt",
+            now());
+    result = Optional.of(RunResult.of(Status.UNFINISHED));
+  }
+
+  /** Saves the document before the pause begins, so that even a killed run leaves its plan. */
+  void keepBeside(Path backup) throws ExplainedException {
+    file = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
+    run.addProperty("backup", backup.toString());
+    JsonFile.write(file.get(), document());
+  }
+
+  /** Is called if the pause has written nothing. */
+  void deleteFile() throws IOException {
+    Files.deleteIfExists(file.orElseThrow());
+    file = Optional.empty();
+    run.remove("backup");
+  }
+
+  void finish(RunResult end) {
+    result = Optional.of(end);
+    run.addProperty("finishedAt", now());
+    if (file.isPresent()) {
+      try {
+        JsonFile.write(file.get(), document());
+        textContext()
+            .print("Saved a record of this run: " + Printable.shellWord(file.get().toString()));
+      } catch (ExplainedException failure) {
+        context.warn(
+            "Warning: The record of this run has its plan, but not its result. "
+                + failure.getMessage());
+      }
+      file = Optional.empty();
+    }
+  }
+
+  private String now() {
+    return context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private JsonObject document() {
+    Optional<PlanJson> json = report.map(PlanJson::new);
+    JsonObject document = json.map(PlanJson::plan).orElseGet(() -> PlanJson.empty(operation));
+    result.ifPresent(end -> {
+      JsonObject fields =
+          json.map(plan -> plan.result(end))
+              .orElseGet(() -> Json.of("status", RecordJson.label(end.status())));
+      fields.asMap().putAll(run.asMap());
+      document.add("result", fields);
+    });
+    return document;
+  }
+
+  @Override
+  public void close() {
+    if (isPrinted) {
+      context.printData(PlanJson.print(document()).strip());
+    }
+  }
+}

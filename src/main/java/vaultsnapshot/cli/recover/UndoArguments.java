@@ -1,0 +1,41 @@
+package vaultsnapshot.cli.recover;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.merge.Choice;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * What the user has asked {@code undo} for, as a saved plan stores it. Paths include their
+ * namespace.
+ *
+ * @param lines the paths from the file of {@code --paths}
+ */
+record UndoArguments(
+    List<String> paths,
+    List<String> lines,
+    List<String> exclude,
+    List<String> oldCredentials,
+    TimeWindow window) {
+
+  UndoArguments excluding(FullPath path) {
+    return new UndoArguments(
+        paths,
+        lines,
+        Stream.concat(exclude.stream(), Stream.of(path.text())).toList(),
+        oldCredentials,
+        window);
+  }
+
+  Choice toChoice(String namespace) {
+    return new Choice(
+        namespace, asSet(paths), asSet(lines), asSet(exclude), asSet(oldCredentials), Set.of());
+  }
+
+  private static Set<FullPath> asSet(List<String> paths) {
+    return paths.stream().map(FullPath::new).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,31 @@
+package vaultsnapshot.recovery.access;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Whom a change of access affects, as far as that is known.
+ *
+ * @param attachments present for a policy
+ * @param secretIds those that become valid again
+ */
+public record AccessChange(Optional<Attachments> attachments, List<SecretId> secretIds) {
+  public static final AccessChange PLAIN = new AccessChange(Optional.empty(), List.of());
+
+  /**
+   * What a policy is attached to now.
+   *
+   * @param counts by kind, such as {@code role}
+   * @param gap why the counts are incomplete
+   */
+  public record Attachments(Map<String, Integer> counts, Optional<Gap> gap) {}
+
+  public enum Gap {
+    /** Vault attaches the policy {@code default} to tokens by itself. */
+    DEFAULT_POLICY,
+    PERMISSION_DENIED,
+    /** There are too many holders to read through the API, or an auth method has an unknown API. */
+    NEEDS_SNAPSHOT
+  }
+}

@@ -1,0 +1,164 @@
+package vaultsnapshot.recovery.plan;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.FieldChange;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/**
+ * Describes differing fields for a plan. Plans end up in tickets and pull requests, so a value
+ * appears only if it is known to be safe. URLs, statements, descriptions and metadata are not: each
+ * can contain a password.
+ */
+public final class FieldDiffs {
+  /** The settings that are safe in every built-in engine, beyond those that {@code diff} shows. */
+  private static final Pattern SAFE =
+      Pattern.compile(
+          String.join(
+              "|",
+              "(token_|allowed_|disallowed_)?policies(_glob)?",
+              "(token_|secret_id_)?bound_(cidrs|claims|claims_type|audiences|subject|issuer)",
+              "bound_service_account_(names|namespaces|namespace_selector)",
+              "allowed_(domains|users|roles|extensions|common_names|entity_aliases|uri_sans|other_sans)",
+              "allowed_(dnssans|email_sans|urisans|organizational_units|redirect_uris)",
+              "(ext_)?key_usage|key_(type|name)|issuer_(ref|name)|usage|cn_validations|leaf_not_after_behavior",
+              "token_type|alias_name_source|audience|claim_mappings|oidc_scopes|(exclude_)?cidr_list",
+              "delete_version_after|(ocsp_)?expiry|listing_visibility|plugin_version|rate_limit_exempt_paths",
+              "audit_non_hmac_(request|response)_keys|(passthrough_request|allowed_response)_headers"));
+
+  private static final Pattern DURATION =
+      Pattern.compile(".*(ttl|period|duration|leeway|interval)");
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  private FieldDiffs() {}
+
+  public static List<FieldDiff> between(Fields rules, JsonObject current, JsonObject wanted) {
+    return rules.differing(current, wanted).stream()
+        .map(field -> of(rules, field, rules.valueOf(current, field), rules.valueOf(wanted, field)))
+        .toList();
+  }
+
+  /**
+   * Returns what a reviewer needs to see of a recreated item: its policy document, or its policies.
+   */
+  public static List<FieldDiff> ofCreated(Fields rules, JsonObject wanted) {
+    return between(rules, Json.of(), wanted).stream()
+        .filter(field ->
+            field instanceof FieldDiff.Document
+                || field.name().matches("(token_|allowed_)?policies"))
+        .toList();
+  }
+
+  /** Compares the entries of a KV secret. Unlike a setting, an empty entry counts as set. */
+  public static <T> List<FieldDiff> ofSecret(
+      Map<String, T> current, Map<String, T> wanted, BiPredicate<T, T> isSame) {
+    return Stream.concat(current.keySet().stream(), wanted.keySet().stream())
+        .distinct()
+        .sorted()
+        .filter(name ->
+            !current.containsKey(name)
+                || !wanted.containsKey(name)
+                || !isSame.test(current.get(name), wanted.get(name)))
+        .map(name -> sensitive(name, current.containsKey(name), wanted.containsKey(name)))
+        .toList();
+  }
+
+  /** Returns a change with the values that {@code diff} shows. */
+  public static FieldDiff of(FieldChange change) {
+    if (change.from().isPresent()) {
+      return new FieldDiff.Value(change.name(), change.from().get(), change.to().orElseThrow());
+    }
+    return change.removed().isEmpty() && change.added().isEmpty()
+        ? new FieldDiff.Sensitive(change.name(), FieldDiff.Edit.CHANGE)
+        : new FieldDiff.Members(change.name(), change.removed(), change.added());
+  }
+
+  private static FieldDiff of(Fields rules, String field, JsonElement current, JsonElement wanted) {
+    String name = Fields.apiName(field);
+    if (rules.document().equals(Optional.of(field))) {
+      return new FieldDiff.Document(name, text(current), text(wanted));
+    }
+    if (rules.shown().contains(field)) {
+      return of(rules.describe(field, current, wanted));
+    }
+    // A field with a dot can be an entry of a user's map, whatever its name.
+    boolean isSafe =
+        !rules.credentials().contains(field)
+            && !field.contains(".")
+            && (SAFE.matcher(name).matches()
+                || (isNumberOrFlag(current) && isNumberOrFlag(wanted)));
+    if (!isSafe) {
+      return sensitive(name, !current.isJsonNull(), !wanted.isJsonNull());
+    }
+    if (current.isJsonPrimitive() || wanted.isJsonPrimitive()) {
+      return new FieldDiff.Value(name, value(name, current, wanted), value(name, wanted, current));
+    }
+    return new FieldDiff.Members(name, onlyIn(current, wanted), onlyIn(wanted, current));
+  }
+
+  private static FieldDiff sensitive(String name, boolean isSet, boolean willBeSet) {
+    if (!isSet) {
+      return new FieldDiff.Sensitive(name, FieldDiff.Edit.ADD);
+    }
+    return new FieldDiff.Sensitive(name, willBeSet ? FieldDiff.Edit.CHANGE : FieldDiff.Edit.REMOVE);
+  }
+
+  private static boolean isNumberOrFlag(JsonElement value) {
+    return value.isJsonNull() || (value instanceof JsonPrimitive single && !single.isString());
+  }
+
+  /** An unset value is shown with the type of the other value. */
+  private static String value(String name, JsonElement value, JsonElement other) {
+    if (value.isJsonNull() && other instanceof JsonPrimitive example) {
+      if (example.isBoolean()) {
+        return "false";
+      }
+      return example.isNumber() ? "0" : "none";
+    }
+    if (value instanceof JsonPrimitive number
+        && number.isNumber()
+        && DURATION.matcher(name).matches()) {
+      // Storage has nanoseconds and the API has seconds. Both hold only whole seconds.
+      long amount = number.getAsLong();
+      return Duration.ofSeconds(amount % NANOS_PER_SECOND == 0 ? amount / NANOS_PER_SECOND : amount)
+          .toString()
+          .substring(2)
+          .toLowerCase(Locale.ROOT);
+    }
+    return text(value);
+  }
+
+  private static List<String> onlyIn(JsonElement value, JsonElement other) {
+    Set<String> common = members(other).collect(Collectors.toSet());
+    return members(value).filter(member -> !common.contains(member)).toList();
+  }
+
+  private static Stream<String> members(JsonElement value) {
+    return switch (value) {
+      case JsonArray list -> list.asList().stream().map(FieldDiffs::text);
+      case JsonObject map ->
+          map.entrySet().stream().map(entry -> entry.getKey() + "=" + text(entry.getValue()));
+      default -> Stream.empty();
+    };
+  }
+
+  private static String text(JsonElement value) {
+    if (value.isJsonNull()) {
+      return "";
+    }
+    return value.isJsonPrimitive() ? value.getAsString() : value.toString();
+  }
+}

@@ -1,0 +1,48 @@
+package vaultsnapshot.recovery.plan;
+
+import java.util.List;
+import vaultsnapshot.recovery.snapshot.Engine;
+
+/** A caveat about a mount, or about a whole plan or result. */
+public enum Notice implements Note.Code {
+  WIDER_THAN_REQUESTED,
+  /** Values: both versions. */
+  SERVER_UPGRADED,
+  /** Values: the ID and the name of the snapshot's cluster. */
+  OTHER_CLUSTER,
+  /** Path: a deleted mount or key. Value: the last snapshot that has it. */
+  NEWER_SNAPSHOT,
+  OVERWRITE_ASSUMED,
+  NEW_IDS,
+  EXACT_KEEPS_IDS,
+  /** Path: the mount. Value: the equivalent command. */
+  ENABLES_ENGINE,
+  /** Path: the mount. */
+  DIFFERENT_ENGINE,
+  /** Path: the mount. */
+  WITHOUT_KV_HISTORY,
+  /** Path: the mount. */
+  WITHOUT_PKI_HISTORY,
+  /** Path: the mount. */
+  WITHOUT_WRAPPING_KEY,
+  WHOLE_MOUNTS,
+  DATABASE_PASSWORDS,
+  /** Paths: the items. */
+  ADDED_SINCE,
+  /** Paths: the items. */
+  CREDENTIALS_CHANGED_SINCE,
+  /** Values: the numbers of secret IDs and of tokens. */
+  ISSUED_SINCE,
+  LOST_WRITES,
+  CLUSTER_NEEDS_ATTENTION;
+
+  /** Returns the caveats of recovering these mounts as a whole. */
+  public static List<Note> ofWholeMounts(List<Engine> engines) {
+    if (engines.isEmpty()) {
+      return List.of();
+    }
+    return engines.stream().anyMatch(engine -> engine.mount().type().equals("database"))
+        ? List.of(WHOLE_MOUNTS.note(), DATABASE_PASSWORDS.note())
+        : List.of(WHOLE_MOUNTS.note());
+  }
+}

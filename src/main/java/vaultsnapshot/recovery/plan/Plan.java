@@ -1,0 +1,70 @@
+package vaultsnapshot.recovery.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * What a command will do to a cluster.
+ *
+ * @param changes sorted, one for each path
+ * @param skipped sorted. A path that is reverted only in part also has a change
+ * @param notices caveats that concern a mount or the whole plan
+ * @param unchanged how many of the requested items already match the snapshot
+ */
+public record Plan(
+    List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
+
+  /**
+   * Sorts a planner's findings, joins those with the same path, and moves omissions to their
+   * changes.
+   */
+  public static Plan of(
+      List<PlannedChange> changes, List<Skip> skipped, List<Note> notices, int unchanged) {
+    Map<FullPath, PlannedChange> byPath = new TreeMap<>();
+    changes.forEach(change -> byPath.merge(change.path(), change, PlannedChange::and));
+    List<Skip> rest = new ArrayList<>();
+    for (Skip skip : skipped) {
+      PlannedChange change = byPath.get(skip.path());
+      if (change != null && skip.category() == Skip.Category.OMITTED) {
+        byPath.put(skip.path(), change.noting(skip.reasons()));
+      } else if (change == null || skip.category() != Skip.Category.ADDED) {
+        rest.add(skip);
+      }
+    }
+    return new Plan(List.copyOf(byPath.values()), Skip.join(rest), List.copyOf(notices), unchanged);
+  }
+
+  public Plan withNotices(List<Note> more) {
+    return new Plan(
+        changes, skipped, Stream.concat(notices.stream(), more.stream()).toList(), unchanged);
+  }
+
+  public Plan mapChanges(UnaryOperator<PlannedChange> mapping) {
+    return new Plan(changes.stream().map(mapping).toList(), skipped, notices, unchanged);
+  }
+
+  /** Returns whether something must be fixed before anything can be written. */
+  public boolean isBlocked() {
+    return skipped.stream().anyMatch(skip -> skip.category() == Skip.Category.BLOCKER);
+  }
+
+  public boolean canApply() {
+    return !changes.isEmpty() && !isBlocked();
+  }
+
+  /** Returns the skipped items that make the command fail. */
+  public List<Skip> failures() {
+    return skipped.stream().filter(Skip::isFailure).toList();
+  }
+
+  /** Returns the paths that the plan writes or fails on. */
+  public Stream<FullPath> paths() {
+    return Stream.concat(
+        changes.stream().map(PlannedChange::path), failures().stream().map(Skip::path));
+  }
+}

@@ -1,0 +1,98 @@
+package vaultsnapshot.recovery.plan;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Everything that a plan writes at one path.
+ *
+ * @param notes what the write does beyond its fields, and what it leaves out
+ * @param access present if the change affects who can log in, or what they can do
+ * @param pause whether the write needs downtime
+ * @param writtenOutside when the reverted writes were made, if all are outside the requested times
+ * @param state a hash of the current values that the write replaces. It has no salt, so never print
+ *     it
+ */
+public record PlannedChange(
+    FullPath path,
+    Action action,
+    List<FieldDiff> fields,
+    List<Note> notes,
+    Optional<AccessChange> access,
+    boolean pause,
+    List<Instant> writtenOutside,
+    long state) {
+
+  public enum Action {
+    CREATE,
+    UPDATE,
+    /** A different item with the same name gives way to the original. */
+    REPLACE,
+    MOVE,
+    DELETE
+  }
+
+  /** Returns whether the write destroys a value, a key or leases that Vault can't bring back. */
+  public boolean isIrreversible() {
+    return sideEffects().anyMatch(SideEffect::isIrreversible);
+  }
+
+  /** Returns whether it only completes a change that an interrupted run has made. */
+  public boolean isFollowUp() {
+    return action == Action.UPDATE
+        && !pause
+        && fields.isEmpty()
+        && sideEffects().findAny().isPresent()
+        && sideEffects().allMatch(SideEffect::isFollowUp);
+  }
+
+  public Stream<SideEffect> sideEffects() {
+    return notes.stream()
+        .map(Note::code)
+        .filter(SideEffect.class::isInstance)
+        .map(SideEffect.class::cast);
+  }
+
+  public PlannedChange noting(List<Note> more) {
+    return more.isEmpty()
+        ? this
+        : new PlannedChange(
+            path,
+            action,
+            fields,
+            Stream.concat(notes.stream(), more.stream()).distinct().toList(),
+            access,
+            pause,
+            writtenOutside,
+            state);
+  }
+
+  public PlannedChange withWritesOutside(List<Instant> times) {
+    return times.isEmpty()
+        ? this
+        : new PlannedChange(path, action, fields, notes, access, pause, times, state);
+  }
+
+  /** Joins two writes at one path, such as an original and the removal of its successor. */
+  PlannedChange and(PlannedChange other) {
+    return new PlannedChange(
+            path,
+            action == other.action ? action : Action.REPLACE,
+            Stream.concat(fields.stream(), other.fields.stream()).toList(),
+            notes,
+            access.or(other::access),
+            pause || other.pause,
+            writtenOutside,
+            state + other.state)
+        .noting(other.notes);
+  }
+
+  @Override
+  public String toString() {
+    return action + " " + path.text();
+  }
+}

@@ -1,0 +1,58 @@
+package vaultsnapshot.recovery.plan;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * What a command has done with its plan.
+ *
+ * @param written the paths that were written and verified, and have no failure left
+ * @param remaining what still doesn't match the snapshot, including what the plan has skipped
+ */
+public record RunResult(
+    Status status, List<FullPath> written, List<Skip> remaining, List<Note> notices) {
+
+  public enum Status {
+    COMPLETE,
+    /** The command ran to its end, but something is left or doesn't work. */
+    PARTIAL,
+    /** The user has declined the plan, so nothing was written. */
+    CANCELLED,
+    /** The saved plan is out of date, so nothing was written. */
+    OUT_OF_DATE,
+    /** An error has stopped the command before it wrote anything. */
+    NOT_STARTED,
+    /** An error or a signal has stopped the command. Any part of the plan may be written. */
+    UNFINISHED
+  }
+
+  /** Returns the result of a run that reached its end. */
+  public static RunResult of(
+      Collection<FullPath> written, List<Skip> remaining, List<Note> notices) {
+    boolean hasFailed =
+        remaining.stream().anyMatch(Skip::isFailure)
+            || notices.stream().anyMatch(note -> note.is(Notice.CLUSTER_NEEDS_ATTENTION));
+    Set<FullPath> failed =
+        remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
+    return new RunResult(
+        hasFailed ? Status.PARTIAL : Status.COMPLETE,
+        written.stream().filter(path -> !failed.contains(path)).distinct().sorted().toList(),
+        Skip.join(remaining),
+        notices);
+  }
+
+  public static RunResult of(Status status) {
+    return new RunResult(status, List.of(), List.of(), List.of());
+  }
+
+  public RunResult and(RunResult other) {
+    return of(
+        Stream.concat(written.stream(), other.written.stream()).toList(),
+        Stream.concat(remaining.stream(), other.remaining.stream()).toList(),
+        Stream.concat(notices.stream(), other.notices.stream()).toList());
+  }
+}

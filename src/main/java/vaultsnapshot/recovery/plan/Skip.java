@@ -1,0 +1,69 @@
+package vaultsnapshot.recovery.plan;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.FullPath;
+
+/**
+ * Something that won't match the snapshot afterwards.
+ *
+ * @param fields what differs, if that is known
+ */
+public record Skip(FullPath path, Category category, List<Note> reasons, List<FieldDiff> fields) {
+
+  /** What it means for the user. */
+  public enum Category {
+    /** Nothing at all is written until it is fixed. */
+    BLOCKER,
+    /** Writing it would lose later work. */
+    CONFLICT,
+    /** It can't be written, or the write failed. */
+    FAILED,
+    /** It is written, but won't work as before. */
+    NEEDS_REPAIR,
+    /** The snapshot doesn't have it. */
+    ABSENT,
+    /** It differs, and the user hasn't asked to overwrite it. */
+    KEPT,
+    /** A part of it is left out by design. */
+    OMITTED,
+    /** It was created after the snapshot. */
+    ADDED
+  }
+
+  public Skip(FullPath path, Category category, List<Note> reasons) {
+    this(path, category, reasons, List.of());
+  }
+
+  public Skip(FullPath path, Category category, Note reason) {
+    this(path, category, List.of(reason));
+  }
+
+  public boolean isFailure() {
+    return switch (category) {
+      case BLOCKER, CONFLICT, FAILED, NEEDS_REPAIR, ABSENT -> true;
+      case KEPT, OMITTED, ADDED -> false;
+    };
+  }
+
+  /** Sorts them, and leaves one for each path and category. Those without a reason are dropped. */
+  public static List<Skip> join(List<Skip> all) {
+    Map<Skip, Skip> joined =
+        new TreeMap<>(Comparator.comparing(Skip::path).thenComparing(Skip::category));
+    all.stream()
+        .filter(skip -> !skip.reasons.isEmpty())
+        .forEach(skip -> joined.merge(skip, skip, Skip::and));
+    return List.copyOf(joined.values());
+  }
+
+  private Skip and(Skip other) {
+    return new Skip(
+        path,
+        category,
+        Stream.concat(reasons.stream(), other.reasons.stream()).distinct().toList(),
+        Stream.concat(fields.stream(), other.fields.stream()).toList());
+  }
+}

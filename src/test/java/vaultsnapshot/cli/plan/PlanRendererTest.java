@@ -1,0 +1,200 @@
+package vaultsnapshot.cli.plan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static vaultsnapshot.cli.plan.SamplePlans.change;
+import static vaultsnapshot.cli.plan.SamplePlans.incident;
+import static vaultsnapshot.cli.plan.SamplePlans.plan;
+import static vaultsnapshot.cli.plan.SamplePlans.report;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.plan.PlanReport.Operation;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.PlannedChange.Action;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.support.servers.InstalledTools;
+
+/**
+ * Compares screens with the files in {@code src/test/resources/plans}. {@code -Dgolden=update}
+ * rewrites them.
+ */
+final class PlanRendererTest {
+  private static final Layout TERMINAL = new Layout(80);
+
+  private static void assertGolden(String name, String actual) throws IOException {
+    Path file = InstalledTools.projectFolder().resolve("src/test/resources/plans/" + name);
+    if ("update".equals(System.getProperty("golden"))) {
+      Files.writeString(file, actual.strip() + "\n");
+    }
+    assertThat(actual.strip()).isEqualTo(Files.readString(file).strip());
+  }
+
+  private static List<Line> screen(PlanReport report) {
+    return new PlanRenderer(report, TERMINAL, SamplePlans.NOW).folded("type d");
+  }
+
+  private static RunResult resultOf(Plan plan, List<Skip> remaining) {
+    return RunResult.of(
+        plan.changes().stream().map(PlannedChange::path).toList(), remaining, List.of());
+  }
+
+  @Test
+  void policyHasALineDiff() throws IOException {
+    assertGolden("policy.txt", Line.join(screen(SamplePlans.policy())));
+  }
+
+  @Test
+  void planThatFitsIsNotFolded() throws IOException {
+    assertGolden("small-undo.txt", Line.join(screen(incident(1))));
+  }
+
+  @Test
+  void foldedPlanStillNamesTheRiskyChanges() throws IOException {
+    assertGolden("large-undo.txt", Line.join(screen(incident(30))));
+  }
+
+  @Test
+  void jsonHasThePlanAndTheResult() throws IOException {
+    PlanJson json = new PlanJson(incident(0));
+    JsonObject document = json.plan();
+    document.add(
+        "result", json.result(resultOf(json.report().plan(), json.report().plan().failures())));
+    assertGolden("undo.json", PlanJson.print(document));
+  }
+
+  @Test
+  void resultsListWhatIsExcludedAndWhatIsLeft() throws IOException {
+    PlanReport report = incident(1).excluding(List.of(new FullPath("auth/userpass/users/ken")));
+    List<String> screens = new ArrayList<>();
+    for (Layout layout : List.of(TERMINAL, Layout.PLAIN)) {
+      for (List<Skip> remaining : List.of(List.<Skip>of(), report.plan().skipped())) {
+        ResultRenderer result =
+            new ResultRenderer(
+                report, resultOf(report.plan(), remaining), layout, layout.isPlain());
+        screens.add((Line.join(result.summary()) + "\n" + Line.join(result.failures())).strip());
+      }
+    }
+    assertGolden("results.txt", String.join("\n=====\n", screens));
+  }
+
+  @Test
+  void everyCodeHasItsWording() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
+      for (Object code : type.getEnumConstants()) {
+        FullPath other = new FullPath("OTHER");
+        Note note =
+            new Note(
+                (Note.Code) code,
+                Collections.nCopies(code == Reason.LINK_TO_NAMESAKE ? 3 : 1, other),
+                List.of("1", "2", "3"));
+        NoteText words = new NoteText(incident(0), new FullPath("ITEM"), note);
+        text.append(PlanJson.label(note.code())).append(": ").append(words.text()).append('\n');
+        ReasonTexts.remedies(List.of(words))
+            .forEach(remedy -> text.append("  ").append(remedy).append('\n'));
+      }
+    }
+    assertGolden("codes.txt", text.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5, 9, 90, 5_000})
+  void planOfAnySizeFitsOnAScreenWithItsRisks(int size) {
+    List<Line> lines = screen(incident(size));
+
+    assertThat(Line.height(lines, TERMINAL)).isLessThanOrEqualTo(38);
+    assertThat(Line.join(lines))
+        .containsSubsequence(
+            "Irreversible changes (1)",
+            "legacy/db",
+            "stripe",
+            "Access changes (" + (size + Math.min(size, 11) + 1),
+            "bob",
+            "Conflicts, skipped (1)");
+  }
+
+  @Test
+  void longPolicyDiffFillsTheScreen() {
+    List<Line> lines =
+        screen(
+            report(
+                Operation.RECOVER,
+                plan(
+                    change(
+                        Action.CREATE,
+                        "sys/policies/acl/a",
+                        new FieldDiff.Document("policy", "", "# rule\n".repeat(500))))));
+
+    assertThat(lines).hasSize(38);
+    assertThat(Line.join(lines)).contains("+ # rule", "more lines", "type d");
+  }
+
+  @Test
+  void onlyTerminalsGetColours() {
+    for (Layout layout : List.of(TERMINAL, Layout.PLAIN)) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      Line.print(screen(SamplePlans.policy()), new SafeOutput(out), layout);
+      assertThat(out.toString(UTF_8).contains("\u001b[32m      + path"))
+          .isEqualTo(!layout.isPlain());
+    }
+  }
+
+  /** Padding would move the rest of a text to the start of the terminal's next row. */
+  @Test
+  void textFromTheClusterCannotFakeALine() {
+    List<String> tricks =
+        new ArrayList<>(List.of("\n", "\r", "\u001b[2K", "\u2028", "\u0085", "\u202e"));
+    IntStream.range(1, 160)
+        .forEach(count -> tricks.addAll(List.of(" ".repeat(count), "x".repeat(count))));
+    for (String trick : tricks) {
+      String fake = "vault " + trick + "Plan: fake";
+      PlannedChange change =
+          change(
+                  Action.UPDATE,
+                  "sys/" + fake,
+                  new FieldDiff.Value(fake, fake, fake),
+                  new FieldDiff.Members(fake, List.of(fake), List.of()),
+                  new FieldDiff.Document("policy", "", fake))
+              .noting(List.of(SideEffect.JOINS_GROUPS.note(fake)));
+      for (Line line : screen(report(Operation.UNDO, plan(change)))) {
+        assertThat(line.text()).matches("[ -~]*").doesNotMatch("(.{80})*Plan: fake.*");
+      }
+    }
+  }
+
+  @Test
+  void diffKeepsThePathOfAChangedRule() {
+    String policy = "path \"a\" {\n}\npath \"b\" {\n#1\n#2\n#3\n#4\n  capabilities = [\"read\"]\n}";
+
+    assertThat(PolicyDiff.lines(policy, policy.replace("read", "sudo")))
+        .containsExactly(
+            "  ...",
+            "  path \"b\" {",
+            "  ...",
+            "  #3",
+            "  #4",
+            "-   capabilities = [\"read\"]",
+            "+   capabilities = [\"sudo\"]",
+            "  }");
+  }
+}
