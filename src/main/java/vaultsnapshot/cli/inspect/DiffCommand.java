@@ -85,7 +85,7 @@ public final class DiffCommand implements Callable<Integer> {
       names = "--path",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Show only this item or folder, such as secret/app/db.")
+      description = "Show only this path and everything under it.")
   private String path = "";
 
   @Option(names = "--json", description = "Print JSON.")
@@ -257,7 +257,7 @@ public final class DiffCommand implements Callable<Integer> {
       if (unreadable.isPresent()) {
         leftOut.add(listed.name().key());
         context.note(
-            "Left out, so changes can be missing: %s. %s"
+            "Skipped %s, so changes may be missing. %s"
                 .formatted(listed.name().key(), unreadable.get()));
       } else {
         chosen.add(listed);
@@ -268,7 +268,7 @@ public final class DiffCommand implements Callable<Integer> {
     }
     if (chosen.size() < 2) {
       throw new ExplainedException(
-          "There are no two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: vault-snapshot diff newest%s"
+          "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: vault-snapshot diff newest%s"
               .formatted(start, context.sharedOptions()));
     }
     return chosen;

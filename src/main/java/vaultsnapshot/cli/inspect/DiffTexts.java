@@ -183,7 +183,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
         (paths.size() <= MAX_TYPED ? paths : List.of(scope.path().replaceFirst("/?$", "/")))
             .stream().map(Printable::shellWord).collect(Collectors.joining(" "));
     return Optional.of(
-        "To take back the last change, until %s, run:\n  vault-snapshot recover %s --snapshot %s --overwrite%s"
+        "To revert the last change, made before %s, run:\n  vault-snapshot recover %s --snapshot %s --overwrite%s"
             .formatted(
                 interval.until(),
                 words,

@@ -35,7 +35,7 @@ final class ActivityTexts {
     if (activity.unknownWrites() != 0) {
       items.add(
           Amounts.count(activity.unknownWrites(), "write")
-              + " that only the Raft index shows, by clients or by expiries");
+              + " of unknown origin (clients or expirations), seen in the Raft index");
     }
     return String.join("", items.stream().map(item -> "\n  " + Printable.line(item)).toList());
   }

@@ -22,24 +22,24 @@ import vaultsnapshot.recovery.cluster.PauseState;
 @Command(
     name = "end-pause",
     mixinStandardHelpOptions = true,
-    header = "Let clients in again after a killed 'recover' or 'undo'.",
+    header = "Unblock clients after 'recover' or 'undo' was killed.",
     footer = {"  vault-snapshot end-pause", "  vault-snapshot end-pause --yes"},
     description =
-        "The command shows who paused the clients and when, and which rate limits it will change. After you confirm, it sets them back. You need VAULT_ADDR and an administrator's token.")
+        "Shows who paused client requests and when, and which rate limit quotas will change. After you confirm, resets the quotas. Requires VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
   private static final String WAY_OUT =
       """
-      A rate limit refuses this command too (429). Vault lets one request from each address pass. Use it to delete the limit:
+      A rate limit quota blocks this command too (429). Vault allows one request per client address, so use that request to delete the quota:
         vault delete %s
-      Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster had a global limit of its own, use that one's name. Then run 'vault-snapshot end-pause' again.\
+      Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster already had a global quota, use that quota's name instead. Then run 'vault-snapshot end-pause' again.\
       """
           .formatted(ClientPause.ADDED_LIMIT);
 
   private static final String OLD_LIMITS =
       """
-      The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. A snapshot from before the pause has them, and all old rates. This brings them back, and replaces later changes of the quotas' settings:
+      The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. A snapshot from before the pause has them, and all old rates. The following command recovers them, and overwrites any later quota changes:
         vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
-      Choose a backup from before the pause, or the file *-before-restore.snap in the folder in which the interrupted command ran.\
+      Choose a backup from before the pause, or the file *-before-restore.snap in the directory where the interrupted command ran.\
       """;
 
   private final CommandContext context;
@@ -69,12 +69,12 @@ public final class EndPauseCommand implements Callable<Integer> {
     Optional<ClientPause> pause = ClientPause.find(api);
     if (pause.isEmpty()) {
       context.print(
-          "The cluster at %s has no pause. If only one node answers 429, restart that node."
+          "The cluster at %s is not paused. If only one node returns 429, restart that node."
               .formatted(api.node()));
       return ExitCode.SUCCESS;
     }
     context.print(
-        "A 'recover' or 'undo' that %s began at %s hasn't ended its pause of %s. If that command still runs, let it finish."
+        "A 'recover' or 'undo' that %s started at %s is still pausing client requests to %s. If that command is still running, let it finish."
             .formatted(pause.get().by(), pause.get().since(), api.node()));
     pause.get().planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changes)
@@ -92,8 +92,10 @@ public final class EndPauseCommand implements Callable<Integer> {
       context.print(OLD_LIMITS);
     }
     context.print(
-        "To see whether the data is back, run the interrupted 'recover' or 'undo' again with --dry-run."
-            + (openBao ? " If it is, restart and unseal each standby, or they may lack it." : ""));
+        "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with --dry-run."
+            + (openBao
+                ? " If it was, restart and unseal each standby so that it sees the data."
+                : ""));
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED
         : ExitCode.SUCCESS;
@@ -103,12 +105,13 @@ public final class EndPauseCommand implements Callable<Integer> {
     String change =
         switch (step.action()) {
           case DELETE -> "delete it, because the pause has added it";
-          case OPEN -> "raise it so that it stops nobody, because its old rate is no longer stored";
+          case OPEN ->
+              "raise it to an effectively unlimited rate, because its old rate is no longer stored";
           case SET_BACK ->
               step.body().has("rate")
-                  ? "set it back to %s requests in %s s"
+                  ? "reset it to %s requests per %s s"
                       .formatted(step.body().get("rate"), step.body().get("interval"))
-                  : "set the exempt paths back";
+                  : "reset the exempt paths";
         };
     return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.line(change));
   }

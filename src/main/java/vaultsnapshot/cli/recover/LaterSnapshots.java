@@ -74,7 +74,9 @@ final class LaterSnapshots {
 
   private List<LostOriginal> read(CatalogConnection store, String key, List<LostOriginal> wanted)
       throws IOException, InterruptedException {
-    access.context().note("Searching %s for newer data of what was deleted.".formatted(key));
+    access
+        .context()
+        .note("Searching %s for newer copies of the deleted mounts and keys.".formatted(key));
     try (TemporarySnapshot file =
             TemporarySnapshot.copy(access.context(), SnapshotInBucket.select(store, key));
         OpenSnapshot snapshot = access.unsealer().unsealWith(file.read(), keys)) {
@@ -82,8 +84,7 @@ final class LaterSnapshots {
     } catch (ExplainedException unreadable) {
       access
           .context()
-          .note(
-              "Not searched, like the later ones: %s: %s".formatted(key, unreadable.getMessage()));
+          .note("Skipped %s and all later snapshots: %s".formatted(key, unreadable.getMessage()));
       return List.of();
     }
   }

@@ -41,7 +41,8 @@ final class PathList {
       if (bytes.length > MAX_BYTES) {
         throw new InvalidInputException(
             "--paths",
-            "%s has more than %d MiB. Split it, or type folders".formatted(file, MAX_BYTES >> 20));
+            "%s is larger than %d MiB. Split it, or list parent paths instead of single items"
+                .formatted(file, MAX_BYTES >> 20));
       }
       return asTyped(parse(TextDecoder.decode(bytes)));
     } catch (InvalidInputException invalid) {
@@ -87,7 +88,7 @@ final class PathList {
               && !path.group("rest").matches("(\\h\\h|\\t).*"))) {
         throw invalid(
             i,
-            "is neither a line of 'diff' nor a path. Put a path with blanks into straight quotes, as in 'secret/my app'");
+            "is neither a line of 'diff' nor a path. Put a path with spaces in straight quotes, as in 'secret/my app'");
       }
       String name = nameIn(path);
       // Such a line says that an engine was moved, and nothing about its items.

@@ -28,7 +28,7 @@ public final class PauseProgress implements PauseListener {
   public static String text(Stage stage) {
     return switch (stage) {
       // "Restoring" would sound as if all data went back.
-      case SENDING -> "Writing the data back. Don't interrupt this.";
+      case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case REPEATING -> "Taking another snapshot.";
       default -> StageTexts.stage(stage);
     };
@@ -49,7 +49,7 @@ public final class PauseProgress implements PauseListener {
   @Override
   public void postponed(Duration time) {
     context.print(
-        "Waiting %s for a time without rotations and expiries. The clients aren't paused yet."
+        "Waiting %s for a gap between rotations and expirations. Client requests aren't paused yet."
             .formatted(PlanRenderer.duration(time)));
   }
 

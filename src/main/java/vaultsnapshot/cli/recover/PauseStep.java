@@ -70,7 +70,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
     }
     try {
       result.requireSuccess();
-      context.print("The data is back. Checking that it works.");
+      context.print("The data is written. Checking that it works.");
       PauseCheck check = PauseCheck.after(cluster, plan, readBack);
       reportCluster(check, plan, result);
       return resultOf(check, result);

@@ -35,11 +35,11 @@ final class PauseTexts {
     }
     if (!plan.seesRequests()) {
       lines.add(
-          "Warning: A slow request can be confirmed and then erased unnoticed, because the command can't read sys/in-flight-req. That needs Vault 1.10 or later, and the capability 'read'.");
+          "Warning: A write that is still in flight when the pause starts could be acknowledged and then lost, because the CLI can't read sys/in-flight-req. That requires Vault 1.10 or later and the 'read' capability.");
     }
     if (!isAuthentic) {
       lines.add(
-          "Warning: The snapshot's seal key is no longer available, so the command couldn't check that nobody changed the file.");
+          "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering.");
     }
     plan.warnings().forEach(warning -> lines.add(WarningTexts.inPlan(warning)));
     plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
@@ -76,11 +76,11 @@ final class PauseTexts {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
       lines.add(
-          "If the data is back, its users and roles may still be locked, and its static roles need a rotation.");
+          "If the data was written, recovered users and roles may still be locked out, and static roles need a rotation.");
     }
     if (plan.hasReadingStandbys()) {
       lines.add(
-          "If the data is back, the standbys may lack it until you restart and unseal them, one at a time: "
+          "If the data was written, the standbys may not see it until you restart and unseal them, one at a time: "
               + Printable.line(String.join(", ", plan.target().standbys().keySet())));
     }
     plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
@@ -93,7 +93,7 @@ final class PauseTexts {
         .findFirst()
         .map(first ->
             Printable.line(
-                "The command couldn't read %s back, such as %s. Your token lacks the capability 'read', or the server didn't answer. Check that the server has what was recovered."
+                "Couldn't verify %s, such as %s: your token lacks the 'read' capability, or the server didn't respond. Read them yourself to check that they were recovered."
                     .formatted(Amounts.count(paths.size(), "item"), first)));
   }
 
@@ -103,11 +103,11 @@ final class PauseTexts {
       return "The node %s refuses clients or lacks the recovered data. Restart and unseal it."
           .formatted(problem.node());
     }
-    return "The node %s can't be checked, because it is down, sealed or out of reach. %s"
+    return "The node %s can't be checked, because it is down, sealed or unreachable. %s"
         .formatted(
             problem.node(),
             target.openBao()
                 ? "After the recovery, let it run unsealed and catch up. Then restart and unseal it, even if it has just started, or it may refuse clients and lack the recovered data."
-                : "It catches up by itself when it runs and is unsealed.");
+                : "It will catch up automatically once it is running and unsealed.");
   }
 }

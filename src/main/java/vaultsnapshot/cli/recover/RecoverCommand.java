@@ -41,14 +41,14 @@ import vaultsnapshot.recovery.write.api.LiveEngine;
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
-    header = "Bring back the secrets, roles or engines that you name.",
+    header = "Recover specific secrets, roles or mounts from a snapshot.",
     footer = {
       "  vault-snapshot recover secret/app/db",
       "  vault-snapshot recover secret/app/ --snapshot 2026-11-22 --dry-run",
       "  vault-snapshot recover auth/approle/role/web --overwrite"
     },
     description =
-        "Asks before it writes. You need VAULT_ADDR, a token, and the snapshot's unseal keys.  See docs/recover.md.")
+        "Shows a plan and asks before writing. Requires VAULT_ADDR, a token, and the snapshot's unseal keys. See docs/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of(
@@ -70,32 +70,30 @@ public final class RecoverCommand implements Callable<Integer> {
       paramLabel = "PATH",
       arity = "0..*",
       description =
-          "A secret, role or key, as 'diff' prints it. A folder or an engine ends with a slash.")
+          "Recover this path, as 'diff' prints it. End it with a slash for everything under it.")
   private List<String> paths = List.of();
 
   @Option(
       names = "--paths",
       paramLabel = "FILE",
-      description = "Take the paths from a file with lines of 'diff'.")
+      description = "Read the paths from a file, such as saved output of 'diff'.")
   private Optional<Path> pathFile = Optional.empty();
 
-  @Option(
-      names = "--old-credentials",
-      description = "Also bring back the passwords and keys of PATH.")
+  @Option(names = "--old-credentials", description = "Also revert the passwords and keys of PATH.")
   private boolean oldCredentials;
 
   @Option(
       names = "--exclude",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Leave out this path. You can repeat this option.")
+      description = "Skip this path. Repeatable.")
   private List<String> excluded = List.of();
 
   @Option(
       names = "--to",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Write to this path instead of the old one.")
+      description = "Write to this path instead of the original path.")
   private Optional<String> target = Optional.empty();
 
   @Option(
@@ -112,13 +110,12 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--whole",
       description =
-          "Recover all of a disabled engine. Vault's clients then briefly get errors. Asks for today's unseal keys.")
+          "Recover an entire disabled mount. Causes brief downtime, and requires the current unseal keys.")
   private boolean whole;
 
   @Option(
       names = "--exact",
-      description =
-          "Give entities, groups and CAs their old IDs. Vault's clients then briefly get errors.")
+      description = "Keep the original IDs of entities, groups and CAs. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();
@@ -215,7 +212,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     if (version.isPresent() && (all.size() > 1 || all.getFirst().isFolder())) {
       throw new InvalidInputException(
-          "--secret-version", "needs the path of one secret, but this is a folder");
+          "--secret-version", "needs the path of one secret, without a trailing slash");
     }
     if (target.isPresent() && all.size() > 1) {
       throw new InvalidInputException("--to", "needs a single PATH");
@@ -223,7 +220,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (whole && (target.isPresent() || version.isPresent())) {
       throw new InvalidInputException(
           "--whole",
-          "brings an engine back as it was, at its old path. Omit --to and --secret-version");
+          "recovers a mount unchanged, at its original path. Omit --to and --secret-version");
     }
     if (version.isPresent() && all.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
       throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
@@ -231,7 +228,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (oldCredentials && (paths.isEmpty() || !overwrite)) {
       throw new InvalidInputException(
           "--old-credentials",
-          "needs --overwrite and a typed PATH. It doesn't apply to the file of --paths");
+          "needs --overwrite and a PATH argument. It doesn't apply to paths from the --paths file");
     }
     // A script has its keys at hand, and gets this refusal with the exit code 3.
     if (context.terminal()
@@ -250,7 +247,7 @@ public final class RecoverCommand implements Callable<Integer> {
       throws InvalidInputException {
     if (paths.stream().noneMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion))) {
       throw new InvalidInputException(
-          "--exclude", "needs a whole path that begins with a PATH, such as secret/app/web");
+          "--exclude", "needs a full path under one of the PATH arguments, such as secret/app/web");
     }
   }
 

@@ -20,8 +20,8 @@ final class ScheduleTexts {
     if (schedule.mayLoseWrites()) {
       lines.add(
           schedule.attempts() == 1
-              ? "The command makes one attempt, and loses what is written during it."
-              : "If the cluster writes meanwhile, the command makes up to %d attempts, in about %s. The last one loses what is written during it."
+              ? "Only one attempt will be made, and any writes during it will be lost."
+              : "If the cluster writes during the pause, up to %d attempts will be made, taking about %s. Any writes during the last attempt will be lost."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -29,24 +29,26 @@ final class ScheduleTexts {
       lines.add(renewals(expiring));
     }
     if (!schedule.expiries().isComplete()) {
-      lines.add("Warning: The command can't read all leases, so more of them may run out.");
+      lines.add(
+          "Warning: Some leases in the snapshot are unreadable, so more may expire during the pause.");
     }
     if (schedule.isBusy() && !schedule.canCount()) {
       lines.add(
-          "Warning: Tokens or leases expire soon, which can disturb the pause. " + why(schedule));
+          "Warning: Tokens or leases expire soon, which can force the pause to retry. "
+              + why(schedule));
     }
     if (schedule.meetsRotation()) {
       lines.add(
-          "Warning: Static roles rotate so often that the pause may meet a rotation. "
+          "Warning: Static roles rotate so often that a rotation may happen during the pause. "
               + (schedule.mayLoseWrites()
-                  ? "If the last attempt does, Vault keeps a dead password until you rotate that role."
-                  : "That attempt then fails. If all fail, increase rotation_period for a while."));
+                  ? "If it happens during the last attempt, Vault keeps an invalid password until you rotate that role."
+                  : "That attempt is then retried. If all attempts fail, increase rotation_period temporarily."));
     }
     return lines;
   }
 
   static String refusal(PauseSchedule schedule) {
-    return "Tokens or leases expire so often that no pause fits between them. %s Nothing was changed. To go on although writes during the pause are lost, add --allow-lost-writes."
+    return "Tokens or leases expire so often that no pause fits between them. %s Nothing was changed. To continue and lose any writes made during the pause, add --allow-lost-writes."
         .formatted(why(schedule));
   }
 
@@ -62,7 +64,7 @@ final class ScheduleTexts {
   }
 
   private static String why(PauseSchedule schedule) {
-    return "The command can't tell expiries from other writes, because "
+    return "The CLI can't distinguish expirations from client writes, because "
         + schedule
             .countersProblem()
             .map(problem ->
@@ -72,7 +74,7 @@ final class ScheduleTexts {
                   case NO_PROBE ->
                       "it can't test the counters in sys/metrics. Give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot.";
                   case INCOMPLETE ->
-                      "sys/metrics doesn't show its own requests. In the servers' telemetry block, let vault.route, vault.token, vault.expire and vault.database pass prefix_filter.";
+                      "sys/metrics lacks the required counters. In the servers' telemetry stanza, allow vault.route, vault.token, vault.expire and vault.database in prefix_filter.";
                 })
             .orElseGet(() ->
                 "the snapshot doesn't say when %s rotates next. Upgrade Vault, and let that role rotate once."

@@ -146,7 +146,8 @@ final class SnapshotSearch implements AutoCloseable {
     if (older.isEmpty()
         || !dialog
             .context()
-            .confirms("Search %s for the last different state?".formatted(older.describe()))) {
+            .confirms(
+                "Search %s for the most recent one that differs?".formatted(older.describe()))) {
       return true;
     }
     // The user wants the present state replaced, and still gets the plan and its question.
@@ -160,9 +161,7 @@ final class SnapshotSearch implements AutoCloseable {
       return !different.isEmpty();
     });
     if (different.isEmpty()) {
-      dialog
-          .context()
-          .print("None of the searched snapshots has another state. Nothing was changed.");
+      dialog.context().print("All searched snapshots match the cluster. Nothing was changed.");
     }
     return different.stream().allMatch(Outcome::complete);
   }
@@ -199,7 +198,8 @@ final class SnapshotSearch implements AutoCloseable {
     });
     for (WantedPath each : absent) {
       String path = request.show(each.path());
-      String hint = path.matches("[^/]+/?") ? ". For a login method, begin with auth/." : "";
+      String hint =
+          path.matches("[^/]+/?") ? ". For an auth method, start the path with auth/." : "";
       context.note("None of the searched snapshots has " + path + hint);
     }
     return absent.isEmpty() && outcomes.stream().allMatch(Outcome::complete);

@@ -39,13 +39,13 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "undo",
     mixinStandardHelpOptions = true,
-    header = "Take back all changes between two times, and keep later work.",
+    header = "Revert the changes between two times, and keep later work.",
     footer = {
       "  vault-snapshot undo 2026-11-22T13:40Z 2026-11-22T13:45Z --dry-run",
       "  vault-snapshot undo 2026-11-22T13:40Z --path identity/"
     },
     description =
-        "Takes back what 'diff FROM TO' shows, with the old IDs. Added items stay. Asks before it writes. You need VAULT_ADDR, an administrator's token, and today's unseal keys. See docs/undo.md.")
+        "Reverts what 'diff FROM TO' shows, with the original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of("--path", "--paths", "--exclude", "--old-credentials");
@@ -57,41 +57,42 @@ public final class UndoCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "FROM",
       arity = "0..1",
-      description = "A UTC time just before the accident, or a snapshot's key or file.")
+      description =
+          "Start at this UTC time, age (2h), label, key or file, from before the incident.")
   private String from = "";
 
   @Parameters(
       index = "1",
       paramLabel = "TO",
       arity = "0..1",
-      description = "A time just after it, or a snapshot (default: undo everything up to now).")
+      description = "End at this time or snapshot, from after the incident (default: now).")
   private Optional<String> to = Optional.empty();
 
   @Option(
       names = "--path",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Undo only this item or folder. You can repeat this option.")
+      description = "Revert only this path and everything under it. Repeatable.")
   private List<String> paths = List.of();
 
   @Option(
       names = "--paths",
       paramLabel = "FILE",
-      description = "Undo only the lines of 'diff' in this file.")
+      description = "Revert only the lines of 'diff' in this file.")
   private Optional<Path> pathFile = Optional.empty();
 
   @Option(
       names = "--exclude",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Leave this item or folder as it is. You can repeat this option.")
+      description = "Skip this path and everything under it. Repeatable.")
   private List<String> excluded = List.of();
 
   @Option(
       names = "--old-credentials",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Also bring back this item's passwords and keys. You can repeat this option.")
+      description = "Also revert this item's passwords and keys. Repeatable.")
   private List<String> oldCredentials = List.of();
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

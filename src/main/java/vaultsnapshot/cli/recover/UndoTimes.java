@@ -49,13 +49,13 @@ record UndoTimes(
     if (start.isPresent()
         && uncovered.filter(end -> end.asked().isBefore(start.get())).isPresent()) {
       throw new InvalidInputException(
-          "Arguments", "FROM is the later time. Name the one before the accident first");
+          "Arguments", "FROM is later than TO. Specify the time before the incident first");
     }
     UndoTimes times = new UndoTimes(typedFrom, first, typedTo, second, uncovered, command);
     if (uncovered.isEmpty() && times.selectsOneSnapshot()) {
       throw new InvalidInputException(
           "Arguments",
-          "FROM and TO select the same snapshot, %s, so nothing differs. Name one before the accident, and one after it. 'vault-snapshot list' shows them"
+          "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list' shows them"
               .formatted(Printable.line(first.location())));
     }
     return times;

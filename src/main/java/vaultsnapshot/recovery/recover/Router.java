@@ -171,7 +171,7 @@ final class Router {
     }
     if (request.selection().excludes(engine.fullPath())) {
       throw new ExplainedException(
-          "%s is both named and excluded. Exclude only items in it."
+          "%s is both requested and excluded. You can only exclude items inside it."
               .formatted(Printable.line(request.show(engine.fullPath()))));
     }
     return absentIfEmpty(engine).orElse(new Route.WholeEngine(engine));
@@ -188,7 +188,7 @@ final class Router {
   private void requireOldPath(WantedPath wanted) throws ExplainedException {
     if (wanted.isCopy()) {
       throw new ExplainedException(
-          "%s can only come back at its old path, and has no versions. Omit --to and --secret-version."
+          "%s can only be recovered at its original path, and has no versions. Omit --to and --secret-version."
               .formatted(Printable.line(request.show(wanted.path()))));
     }
   }

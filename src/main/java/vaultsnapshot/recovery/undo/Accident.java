@@ -68,7 +68,8 @@ public final class Accident {
     from.namespace(namespace); // Explains if it doesn't exist.
     if (to.takenAt().isBefore(from.takenAt())) {
       throw new InvalidInputException(
-          "Arguments", "FROM is the later snapshot. Name the one before the accident first");
+          "Arguments",
+          "FROM is the later snapshot. Specify the snapshot from before the incident first");
     }
     this.older = new Engines(from);
     this.names = new RecordNames(from);

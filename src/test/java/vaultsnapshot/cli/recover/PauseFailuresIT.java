@@ -135,7 +135,7 @@ final class PauseFailuresIT {
       BaoApi admin = cluster.admin();
       assertThat(cli.out()).as(cli::err).contains("The pause has ended.");
       boolean isBack = admin.get("sys/auth").data().has("userpass/");
-      assertThat(cli.out().contains("The data is back")).as(cli::err).isEqualTo(isBack);
+      assertThat(cli.out().contains("The data is written")).as(cli::err).isEqualTo(isBack);
       assertThat(cli.err().contains("still has its old data")).as(cli::err).isEqualTo(!isBack);
       assertThat(exitCode == 0 && !isBack).isFalse();
       assertThat(admin.list("sys/quotas/rate-limit")).isEmpty();

@@ -81,7 +81,7 @@ public final class OnlinePlanner {
     LiveEngine live = destination(engine, typed.getFirst());
     if (!live.accepts(engine.mount())) {
       throw new ExplainedException(
-          "%s was in %s, but %s is %s now. Nothing was changed. With --to, choose an engine of the same type. Or disable this one, which deletes its data."
+          "%s was in %s, but %s is %s now. Nothing was changed. Use --to with a mount of the original type, or disable the current mount, which deletes its data."
               .formatted(
                   request.show(typed.getFirst().path()),
                   engine.mount().kind(),
@@ -268,7 +268,8 @@ public final class OnlinePlanner {
       String shown = request.show(path.path());
       if (findings.isFolder(path)) {
         throw new ExplainedException(
-            "This is a folder. To recover all of it, type " + Printable.shellWord(shown + "/"));
+            "This path is not an item, but has items under it. To recover all of them, use "
+                + Printable.shellWord(shown + "/"));
       }
       return Problem.NOT_IN_SNAPSHOT.note();
     }

@@ -215,7 +215,7 @@ public final class IdentityWrites {
         throw refused;
       }
       throw new ExplainedException(
-          "It was created, but without an alias and its memberships. Delete it, fix this cause, and run the command again: "
+          "It was created, but adding an alias failed, so it also lacks its memberships. Delete it, fix the following error, and run the command again: "
               + refused.getMessage(),
           refused);
     }

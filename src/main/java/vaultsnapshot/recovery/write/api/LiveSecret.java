@@ -312,7 +312,7 @@ public final class LiveSecret {
       throw value.isEmpty()
           ? refused.get()
           : new ExplainedException(
-              "It has its value again, but not its custom metadata and settings: "
+              "The value was recovered, but not its custom metadata and settings: "
                   + refused.get().getMessage());
     }
   }

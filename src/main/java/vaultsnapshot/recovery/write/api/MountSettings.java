@@ -99,8 +99,9 @@ public final class MountSettings {
     }
     return LiveEngine.find(api, path)
         .filter(live -> live.path().equals(path))
-        .orElseThrow(
-            () -> new ExplainedException("Vault has no %s. Recover that first.".formatted(path)));
+        .orElseThrow(() ->
+            new ExplainedException(
+                "Nothing is mounted at %s. Recover that mount first.".formatted(path)));
   }
 
   /** Compares stored settings with those of an engine that exists. */

@@ -143,8 +143,11 @@ public final class PausedRestore {
         Files.getAttribute(folder, "unix:dev")
             .equals(Files.getAttribute(options.temporaryFolder(), "unix:dev"));
     requireSpace(
-        folder, isSameDisk ? 3 * size : size, "Free some, or run the command in another folder");
-    requireSpace(options.temporaryFolder(), 2 * size, "Free some, or set TMPDIR to another folder");
+        folder,
+        isSameDisk ? 3 * size : size,
+        "Free up space, or run the command in another directory");
+    requireSpace(
+        options.temporaryFolder(), 2 * size, "Free up space, or set TMPDIR to another directory");
   }
 
   private static void requireSpace(Path folder, long bytes, String remedy)
@@ -255,7 +258,7 @@ public final class PausedRestore {
       throw known;
     } catch (IOException refused) {
       throw new ExplainedException(
-          "The backup %s can't be written: %s. Run the command in another folder."
+          "The backup %s can't be written: %s. Run the command in another directory."
               .formatted(backup, Failures.message(refused)),
           refused);
     }

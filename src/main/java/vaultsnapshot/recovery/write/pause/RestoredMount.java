@@ -85,7 +85,7 @@ public final class RestoredMount {
       Optional<String> error = MountCheck.findError(api, mount.path());
       if (error.isPresent()) {
         return List.of(
-            "%s doesn't answer: %s. Check that each node has the plugin %s, and read the active node's log."
+            "%s doesn't respond: %s. Check that each node has the plugin %s, and read the active node's log."
                 .formatted(mount.path(), error.get(), Plugin.of(mount).title()));
       }
       return List.of();
@@ -121,8 +121,7 @@ public final class RestoredMount {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
-          "The revocation lists of %s couldn't be built: %s"
-              .formatted(engine, failure.getMessage()));
+          "The CRLs of %s couldn't be built: %s".formatted(engine, failure.getMessage()));
     }
   }
 
@@ -144,7 +143,7 @@ public final class RestoredMount {
     } catch (VaultException failure) {
       String path = engine + "config/" + name;
       return Optional.of(
-          "%s can't connect: %s. If its password was changed since the snapshot, enter the present one: vault write %s password=-"
+          "%s can't connect: %s. If its password has changed since the snapshot, set the current password: vault write %s password=-"
               .formatted(path, failure.getMessage(), api.arguments(path)));
     }
   }

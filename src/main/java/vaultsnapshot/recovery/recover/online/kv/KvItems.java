@@ -72,7 +72,7 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
     if (source.isCopy() && source.live.isVersioned() && target.matches("(data|metadata)/.+")) {
       String meant = source.live.fullPath() + target.substring(target.indexOf('/') + 1);
       throw new ExplainedException(
-          "--to contains a part of the API's path. Type %s."
+          "--to takes a KV path without data/ or metadata/. Use %s."
               .formatted(Printable.shellWord(source.request.show(meant))));
     }
   }

@@ -74,7 +74,7 @@ final class CertificateAuthorities {
     }
     if (issuers.isEmpty() && records.containsKey("config/ca_bundle")) {
       throw new ExplainedException(
-          "The CA of %s is stored as before Vault 1.11, so it can't be recovered."
+          "The CA of %s uses the storage format from before Vault 1.11, so it can't be recovered."
               .formatted(oldPath.text()));
     }
     hasNoDefault = !live.exists() || text(liveDefaults(), "default").isEmpty();
@@ -317,7 +317,7 @@ final class CertificateAuthorities {
     }
     if (liveChain(issuer).isEmpty()) {
       throw new ExplainedException(
-          "It is back without its manual_chain, because a CA in that chain is missing. Recover that CA, and then this one again with --overwrite.");
+          "The issuer was recovered without its manual_chain, because a CA in that chain is missing. Recover the missing CA, then recover this issuer again with --overwrite.");
     }
   }
 
