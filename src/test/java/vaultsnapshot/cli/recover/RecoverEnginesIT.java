@@ -47,7 +47,7 @@ final class RecoverEnginesIT {
 
   @BeforeAll
   static void start() {
-    openBao = LocalCluster.start(1);
+    openBao = LocalCluster.start(1, node -> node.addProperty("raw_storage_endpoint", true));
     api = openBao.admin();
     openBao.ca().writePem(folder.resolve("ca.pem"));
   }
@@ -383,16 +383,18 @@ final class RecoverEnginesIT {
 
   @Test
   void recordThatCannotComeBackIsNamedInItsFolder() {
-    // The table knows this engine, but not the keys that bind ACME accounts.
+    // The table knows this engine, but not a record that a future server might add.
     api.post("sys/mounts/acme", json("{'type': 'pki'}"));
     api.post("acme/root/generate/internal", json("{'common_name': 'CA', 'key_type': 'ec'}"));
-    String binding = api.post("acme/acme/new-eab").data().get("id").getAsString();
+    String uuid = api.get("sys/mounts/acme").data().get("uuid").getAsString();
+    String record = "sys/raw/logical/" + uuid + "/acme/future";
+    api.post(record, json("{'value': 'a'}"));
     String file = snapshot("acme");
     assertThat(recover("acme/", file, "", "--exact")).as(cli::err).isZero();
 
-    api.delete("acme/eab/" + binding);
+    api.delete(record);
     assertThat(recover("acme/", file, "", "--exact")).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("acme/acme/eab/" + binding, "doesn't know");
+    assertThat(cli.err()).contains("acme/acme/future", "unrecognized record");
     assertThat(recover("acme/acme/", file, "")).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err()).contains("no item that can come back alone");
   }

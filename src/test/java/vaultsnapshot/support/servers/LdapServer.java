@@ -89,6 +89,7 @@ public final class LdapServer implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("BanJNDI") // It talks only to the server that this class started.
   private void add(String dn, Map<String, String> values) {
     BasicAttributes attributes = new BasicAttributes();
     values.forEach(attributes::put);
