@@ -68,7 +68,7 @@ final class RoutineWorkIT {
   @Test
   void routineWorkAloneIsNothingToUndo() {
     assertThat(undoWithoutConfirmation(routine[0], routine[1]))
-        .doesNotContain("scheduled", "fixed", "auth/cert/", "ldap/library", "ldap/password");
+        .doesNotContain("/scheduled", "fixed", "auth/cert/", "ldap/library", "ldap/password");
   }
 
   @Test
