@@ -20,15 +20,21 @@ import vaultsnapshot.recovery.restore.Stage;
 public final class TestCommandLine {
   private final Map<String, String> variables;
   private Consumer<String> listener = _ -> {};
-  private final ByteArrayOutputStream out =
-      new ByteArrayOutputStream() {
-        @Override
-        public synchronized void write(byte[] bytes, int offset, int length) {
-          super.write(bytes, offset, length);
-          listener.accept(new String(bytes, offset, length, StandardCharsets.UTF_8));
-        }
-      };
-  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final Output out = new Output();
+  private final Output err = new Output();
+
+  /** The stream with the progress messages. With {@code --json}, that is standard error. */
+  private Output watched = out;
+
+  private final class Output extends ByteArrayOutputStream {
+    @Override
+    public synchronized void write(byte[] bytes, int offset, int length) {
+      super.write(bytes, offset, length);
+      if (equals(watched)) {
+        listener.accept(new String(bytes, offset, length, StandardCharsets.UTF_8));
+      }
+    }
+  }
 
   public TestCommandLine(Map<String, String> variables) {
     this.variables = Map.copyOf(variables);
@@ -63,6 +69,7 @@ public final class TestCommandLine {
   }
 
   public int run(InputStream input, String... arguments) {
+    watched = List.of(arguments).contains("--json") ? err : out;
     out.reset();
     err.reset();
     return new Commands(

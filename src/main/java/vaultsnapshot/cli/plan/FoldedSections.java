@@ -65,13 +65,20 @@ final class FoldedSections {
     expand(few, Detail.SUMMARIES);
     expand(risky, Detail.NAMES);
     expand(risky, Detail.EVERYTHING);
+    fill(risky);
     expand(others, Detail.NAMES);
     expand(risky, Detail.SUMMARIES);
     expand(others, Detail.SUMMARIES);
     expand(others, Detail.EVERYTHING);
-    for (RowGroup group : Stream.concat(risky.stream(), others.stream()).toList()) {
+    fill(others);
+  }
+
+  /** Shows a part of what is too long to show in full. */
+  private void fill(List<RowGroup> candidates) {
+    for (RowGroup group : candidates) {
       if (room() > 0 && (group.size() == 1 || !reached.containsKey(group))) {
         shown.put(group, group.cutTo(roomFor(group), layout));
+        reached.put(group, Detail.EVERYTHING);
       }
     }
   }

@@ -2,11 +2,14 @@ package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -15,10 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Gains;
 import vaultsnapshot.support.simulation.KnownDifferences;
 import vaultsnapshot.support.simulation.Logins;
+import vaultsnapshot.support.simulation.PlanCoverage;
 import vaultsnapshot.support.simulation.RandomWork;
 import vaultsnapshot.support.simulation.RecoverJudge;
 import vaultsnapshot.support.simulation.Thing;
@@ -56,28 +63,43 @@ final class RecoverSimulationIT {
     work.note("recover " + String.join(" ", arguments));
 
     Gains gains = new Gains(vault.admin(), now, work.secretIds());
+    String saved = vault.file(seed + ".json").toString();
     Result plan =
         vault.recover(
             snapshot,
-            Stream.concat(Stream.of(arguments), Stream.of("--dry-run")).toArray(String[]::new));
-    Result first = vault.recover(snapshot, arguments);
+            Stream.concat(Stream.of(arguments), Stream.of("--out", saved)).toArray(String[]::new));
+    // Every other round applies the saved plan, which must do the same.
+    Supplier<Result> recover =
+        () ->
+            seed % 2 == 0 && Files.exists(Path.of(saved))
+                ? vault.run(
+                    new TestCommandLine(vault.variables()),
+                    List.of("yes"),
+                    "recover",
+                    "--plan",
+                    saved,
+                    "--json",
+                    "--confirm",
+                    "127.0.0.1")
+                : vault.recover(snapshot, arguments);
+    Result first = recover.get();
     Map<String, Thing> after = ClusterView.read(vault.admin());
     String story = story(seed, work, first);
-    assertThat(
-            new RecoverJudge(from, now, after, command)
-                .findFaults(first.exitCode(), first.out() + first.err()))
+    JsonPlan run = JsonPlan.parse(first.out());
+    assertThat(new RecoverJudge(from, now, after, command).findFaults(first.exitCode(), run))
         .as(story)
         .isEmpty();
     assertThat(notRecovered(first))
         .as(story + "\n# the plan has foreseen less")
         .isEqualTo(notRecovered(plan));
-    assertThat(gains.findFaults(first.out(), List.of(from, now), after)).as(story).isEmpty();
+    assertThat(new PlanCoverage(List.of(run), from, now, after).findFaults()).as(story).isEmpty();
+    assertThat(gains.findFaults(List.of(run), List.of(from, now), after)).as(story).isEmpty();
     assertThat(Logins.findFaults(vault.admin(), after)).as(story).isEmpty();
 
-    Result second = vault.recover(snapshot, arguments);
+    Result second = recover.get();
     story += "\n# the second run\n" + second.out() + second.err();
     assertThat(second.exitCode()).as(story).isEqualTo(first.exitCode());
-    assertThat(second.out()).as(story).doesNotContain("Pausing", "[y/N]");
+    assertThat(second.err()).as(story).doesNotContain("Pausing", "[y/N]");
     assertThat(ClusterView.read(vault.admin())).as(story).isEqualTo(after);
 
     String comparison = "";
@@ -96,10 +118,7 @@ final class RecoverSimulationIT {
     }
     System.out.printf(
         "Seed %d: exit code %d%s%s%n",
-        seed,
-        first.exitCode(),
-        first.out().contains("Pausing") ? ", with a pause" : "",
-        comparison);
+        seed, first.exitCode(), run.json().has("downtime") ? ", with a pause" : "", comparison);
   }
 
   private static void assertUndoLeaves(
@@ -124,7 +143,7 @@ final class RecoverSimulationIT {
   private static List<String> notRecovered(Result result) {
     return Stream.concat(
             Stream.of("exit code " + result.exitCode()),
-            result.err().lines().filter(line -> line.startsWith("Not recovered")))
+            JsonPlan.parse(result.out()).skipped(Skip.Category.FAILED).stream())
         .toList();
   }
 

@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.support.simulation.Clients;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Gains;
 import vaultsnapshot.support.simulation.Judge;
+import vaultsnapshot.support.simulation.PlanCoverage;
 import vaultsnapshot.support.simulation.RandomWork;
 import vaultsnapshot.support.simulation.Thing;
 
@@ -30,6 +32,8 @@ import vaultsnapshot.support.simulation.Thing;
  */
 @Tag("both-products")
 final class UndoSimulationIT {
+  private static final Pattern BEFORE_WRITING =
+      Pattern.compile("(?i)^(From:|To:|\\s*$)|unseal key");
   private static final Pattern ADVICE = Pattern.compile("vault (auth|secrets) disable (\\S+)");
 
   @AutoClose private static OperatedCluster vault;
@@ -117,7 +121,7 @@ final class UndoSimulationIT {
   private void undo(Accident accident, String option) {
     String typed =
         option.isEmpty() ? "" : pickPath(work, accident.from().view(), accident.to().view());
-    judge(accident, typed.isEmpty() ? "" : option, typed, _ -> "");
+    judge(accident, typed.isEmpty() ? "" : option, typed, _ -> "{}");
   }
 
   /** Presses Ctrl-C at one of the first lines. Both runs together must do the work of one. */
@@ -129,7 +133,10 @@ final class UndoSimulationIT {
         arguments -> {
           AtomicInteger lines = new AtomicInteger(work.pick(List.of(1, 2, 3, 4, 5, 6)));
           work.note("Ctrl-C at output " + lines);
-          Result first = vault.undoUntil(_ -> lines.decrementAndGet() == 0, arguments);
+          Result first =
+              vault.undoUntil(
+                  text -> !BEFORE_WRITING.matcher(text).find() && lines.decrementAndGet() == 0,
+                  arguments);
           work.note(first.out() + first.err());
           return first.out();
         });
@@ -145,7 +152,7 @@ final class UndoSimulationIT {
     Map<String, Thing> from = accident.from().view();
     Map<String, Thing> to = accident.to().view();
     String[] arguments =
-        Stream.of(accident.from().snapshot(), accident.to().snapshot(), option, typed)
+        Stream.of(accident.from().snapshot(), accident.to().snapshot(), option, typed, "--json")
             .filter(word -> !word.isEmpty())
             .toArray(String[]::new);
     work.note("undo " + String.join(" ", arguments));
@@ -172,9 +179,11 @@ final class UndoSimulationIT {
             after,
             option.equals("--path") ? typed : "",
             option.equals("--exclude") ? typed : "");
-    List<String> faults =
-        new ArrayList<>(judge.withCopies().findFaults(first.exitCode(), first.out() + first.err()));
-    faults.addAll(gains.findFaults(earlierPlan + first.out(), List.of(from, to, now), after));
+    JsonPlan run = JsonPlan.parse(first.out());
+    List<JsonPlan> plans = List.of(JsonPlan.parse(earlierPlan), run);
+    List<String> faults = new ArrayList<>(judge.withCopies().findFaults(first.exitCode(), run));
+    faults.addAll(new PlanCoverage(plans, from, now, after).findFaults());
+    faults.addAll(gains.findFaults(plans, List.of(from, to, now), after));
     faults.addAll(clients.findFaults(after));
     faults.addAll(option.equals("--exclude") ? List.of() : clients.findDoomedVersions(after));
     String firstStory = story(first);
@@ -185,13 +194,13 @@ final class UndoSimulationIT {
     Result second = vault.undo(arguments);
     String story = firstStory + "\n# the second run\n" + second.out() + second.err();
     assertThat(second.exitCode()).as(story).isEqualTo(first.exitCode());
-    assertThat(second.out().contains("Pausing") || !ClusterView.read(vault.admin()).equals(after))
+    assertThat(second.err().contains("Pausing") || !ClusterView.read(vault.admin()).equals(after))
         .as(story + "changes something")
         .isFalse();
     work.note(first.out() + first.err());
     System.out.printf(
         "Seed %d: exit code %d%s%n",
-        seed, first.exitCode(), first.out().contains("Pausing") ? ", with a pause" : "");
+        seed, first.exitCode(), run.json().has("downtime") ? ", with a pause" : "");
   }
 
   /** Returns the path of something that the accident has changed, or a folder above it. */

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.servers.BaoAnswer;
 import vaultsnapshot.support.servers.BaoApi;
@@ -21,9 +21,7 @@ import vaultsnapshot.support.simulation.Thing.Kind;
  * Tries each login before and after a command, and finds the gains that its plan hasn't announced.
  */
 public final class Gains {
-  static final String HEADING = "Changes who has access";
 
-  private static final Pattern SECTION = Pattern.compile("(?m)^" + HEADING + ".*\n((?: .*\n)+)");
   private static final List<String> PATHS = List.of("x", "y", "z");
 
   private final BaoApi api;
@@ -46,20 +44,14 @@ public final class Gains {
   }
 
   /**
-   * Returns the gains without a line under the heading of a plan.
+   * Returns the gains that no plan marks as an access change.
    *
    * @param earlier the views from which the plan has its paths
    */
   public List<String> findFaults(
-      String plan, List<Map<String, Thing>> earlier, Map<String, Thing> after) {
+      List<JsonPlan> plans, List<Map<String, Thing>> earlier, Map<String, Thing> after) {
     Set<String> lines =
-        SECTION
-            .matcher(plan)
-            .results()
-            .flatMap(section -> section.group(1).lines())
-            .filter(line -> line.matches("  \\S.*"))
-            .map(line -> line.strip().replaceFirst(":? .*|:$", ""))
-            .collect(Collectors.toSet());
+        plans.stream().flatMap(plan -> plan.flagged("access").stream()).collect(Collectors.toSet());
     List<String> faults = new ArrayList<>();
     tryAll(after)
         .forEach((name, login) -> {

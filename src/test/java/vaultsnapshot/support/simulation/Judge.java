@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
 /**
@@ -29,11 +30,6 @@ public record Judge(
     Map<String, Thing> after,
     String path,
     String excluded) {
-
-  private static final Pattern SECTIONS =
-      Pattern.compile(
-          "(?m)^(%s|Conflicts|Can't be undone|These still differ).*\n((?: .*\n)+)"
-              .formatted(Gains.HEADING));
 
   /**
    * Returns the judge for whom each true copy has the place of its original, unless that is to come
@@ -64,9 +60,12 @@ public record Judge(
   }
 
   /** Returns what is wrong with the run. */
-  public List<String> findFaults(int exitCode, String output) {
+  public List<String> findFaults(int exitCode, JsonPlan plan) {
     List<String> faults = new ArrayList<>();
-    Set<String> named = namedIn(output);
+    Set<String> named =
+        Stream.of(Skip.Category.CONFLICT, Skip.Category.FAILED)
+            .flatMap(category -> plan.skipped(category).stream())
+            .collect(Collectors.toSet());
     List<String> left = new ArrayList<>();
     for (String id : allIds()) {
       if (!isAllowed(id)) {
@@ -95,25 +94,10 @@ public record Judge(
     if (exitCode != (named.isEmpty() ? 0 : 3)) {
       faults.add("exit code %d, and these are named: %s".formatted(exitCode, named));
     }
-    if (exitCode != 0 && output.contains("\nUndone")) {
-      faults.add("says Undone with exit code " + exitCode);
+    if ((exitCode == 0) != plan.status().equals("complete")) {
+      faults.add(plan.status() + " with exit code " + exitCode);
     }
     return faults;
-  }
-
-  /**
-   * A conflict can also stand among the changes of access. Only a conflict has a way to accept it.
-   */
-  private static Set<String> namedIn(String output) {
-    return SECTIONS
-        .matcher(output)
-        .results()
-        .flatMap(section ->
-            Stream.of(section.group(2).split("(?m)^(?=  \\S)"))
-                .filter(entry ->
-                    !section.group(1).equals(Gains.HEADING) || entry.contains("To accept it")))
-        .map(entry -> entry.strip().replaceFirst("(?s)\\s.*", ""))
-        .collect(Collectors.toSet());
   }
 
   private boolean isLogin(String id) {

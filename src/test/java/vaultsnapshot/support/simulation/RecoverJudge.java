@@ -1,5 +1,6 @@
 package vaultsnapshot.support.simulation;
 
+import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.support.simulation.Thing.Kind;
 
 /**
@@ -27,6 +29,7 @@ public final class RecoverJudge {
     /** Returns the arguments after {@code recover}. */
     public List<String> arguments() {
       List<String> arguments = new ArrayList<>(paths);
+      arguments.add("--json");
       if (!excluded.isEmpty()) {
         arguments.addAll(List.of("--exclude", excluded));
       }
@@ -54,7 +57,7 @@ public final class RecoverJudge {
   }
 
   /** Returns what is wrong with the run. */
-  public List<String> findFaults(int exitCode, String output) {
+  public List<String> findFaults(int exitCode, JsonPlan plan) {
     List<String> faults = new ArrayList<>();
     for (Thing present : now.values()) {
       if (!present.equals(after.get(present.id())) && !mayChange(present)) {
@@ -67,7 +70,7 @@ public final class RecoverJudge {
       }
     }
     for (Thing old : from.values()) {
-      if (exitCode == 0 && isChosen(old) && !isBack(old, output)) {
+      if (exitCode == 0 && isChosen(old) && !isBack(old, plan)) {
         faults.add("exit code 0, but it isn't back: " + describe(old));
       }
     }
@@ -196,12 +199,12 @@ public final class RecoverJudge {
         .findFirst();
   }
 
-  private boolean isBack(Thing old, String output) {
+  private boolean isBack(Thing old, JsonPlan plan) {
     if (old.isLink()) {
-      return isLinkBack(old, output);
+      return isLinkBack(old, plan);
     }
     boolean mustBeSame = mayReplace(old);
-    if (!mustBeSame && hasLostAnAliasToAnother(old) && output.contains(old.path())) {
+    if (!mustBeSame && hasLostAnAliasToAnother(old) && mentions(plan, old.path())) {
       return true; // Taking it back needs --overwrite.
     }
     if (old.lacksValue() && now.containsKey(old.id()) && !now.get(old.id()).lacksValue()) {
@@ -237,7 +240,7 @@ public final class RecoverJudge {
         : old.settings().equals(result.settings());
   }
 
-  private boolean isLinkBack(Thing old, String output) {
+  private boolean isLinkBack(Thing old, JsonPlan plan) {
     boolean mustBeBack =
         command.overwrite()
             || standIn(old.needs().getFirst(), after)
@@ -255,7 +258,7 @@ public final class RecoverJudge {
             && after.values().stream()
                 .anyMatch(other -> other.isIdentity() && other.path().equals(otherEnd.path()));
     return otherEnd == null
-        || (output.contains(otherEnd.path())
+        || (mentions(plan, otherEnd.path())
             && (isExcluded(otherEnd) || (standIn(otherEnd.id(), after).isEmpty() && !hasNamesake)));
   }
 
@@ -306,5 +309,9 @@ public final class RecoverJudge {
             .map(view ->
                 view.containsKey(thing.id()) ? view.get(thing.id()).fields().toString() : "none")
             .collect(Collectors.joining(" -> ", ": ", ""));
+  }
+
+  private static boolean mentions(JsonPlan plan, String path) {
+    return plan.json().toString().contains(new JsonPrimitive(path).toString());
   }
 }
