@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import mockwebserver3.MockResponse;
 import okio.Buffer;
 import org.junit.jupiter.api.AfterEach;
@@ -287,11 +288,16 @@ final class GatewayIT {
     return cluster.keys().unsealKeys().subList(0, cluster.keys().threshold());
   }
 
-  /** Returns all output, and deletes the backup that the command leaves in the project's folder. */
+  /** Returns all output, and deletes the files that the command leaves in the project's folder. */
   private String succeed(List<String> answers, String... arguments) {
     Result result = new CommandRunner(variables).answer(answers, arguments);
     String output = result.out() + result.err();
-    BACKUP.matcher(output).results().forEach(backup -> Path.of(backup.group(1)).toFile().delete());
+    BACKUP
+        .matcher(output)
+        .results()
+        .flatMap(
+            backup -> Stream.of(backup.group(1), backup.group(1).replaceFirst("snap$", "json")))
+        .forEach(file -> Path.of(file).toFile().delete());
     assertThat(result.exitCode()).as(output).isZero();
     assertThat(output).doesNotContain(PASSWORD);
     return output;

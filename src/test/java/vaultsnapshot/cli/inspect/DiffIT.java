@@ -255,7 +255,7 @@ final class DiffIT {
     Result result = run(Map.of("CLUSTER_NAME", "damaged"), keys, "--since", "2025-12-24");
 
     assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.DAMAGED);
-    assertThat(result.err()).contains("Left out: damaged/20251224T140000Z.snap");
+    assertThat(result.err()).contains("Skipped damaged/20251224T140000Z.snap");
     assertThat(lines(result)).hasSize(2).contains(row("15", allDamages()));
   }
 

@@ -7,8 +7,6 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,14 +15,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.servers.Waiting;
 
 /** What the plans say about access, and what {@code undo} keeps so that nobody gets in. */
 @Tag("both-products")
 final class AccessIT {
-  private static final String HEADING = "Changes who has access";
   private static final String PASSWORD = "{'password':'secret'}";
 
   @AutoClose private static OperatedCluster vault;
@@ -37,13 +38,22 @@ final class AccessIT {
     vault.enable("secret", "kv2");
   }
 
-  /** Returns the lines under the heading, which must come before all other changes. */
-  private static String access(String plan) {
-    Matcher section =
-        Pattern.compile("(?m)^" + HEADING + ".*--exclude.*\n((?: .*\n)+)").matcher(plan);
-    assertThat(section.find()).as(plan).isTrue();
-    assertThat(plan.substring(0, section.start())).doesNotContain("\n  ");
-    return section.group(1);
+  /** Checks that the command succeeds, and that its plan marks the path as an access change. */
+  private static JsonPlan changingAccess(Result result, String path) {
+    JsonPlan plan = JsonPlan.of(result, 0);
+    assertThat(plan.flagged("access")).contains(path);
+    return plan;
+  }
+
+  private static JsonObject onlySecretId(Result result, String path) {
+    List<JsonObject> secretIds =
+        Json.objects(changingAccess(result, path).change(path), "secretIds");
+    assertThat(secretIds).hasSize(1);
+    return secretIds.getFirst();
+  }
+
+  private static FieldDiff adds(String field, String member) {
+    return new FieldDiff.Members(field, List.of(), List.of(member));
   }
 
   private static void policy(String name) {
@@ -69,8 +79,12 @@ final class AccessIT {
     String to = vault.snapshot();
     vault.write(role, later);
 
-    assertThat(access(output(vault.undo(from, to), 3)))
-        .contains(role, "conflict", "keeps its present policies", "bind_secret_id");
+    JsonPlan plan = JsonPlan.of(vault.undo(from, to, "--json"), 3);
+
+    assertThat(plan.skipped(Category.CONFLICT)).containsExactly(role);
+    assertThat(plan.notes(role))
+        .anyMatch(
+            note -> note.is(Reason.BOUND_TO_SETTINGS) && note.values().contains("bind_secret_id"));
     JsonObject login =
         vault.logIn(
             "auth/approle/login", "{'role_id':'%s'}", vault.read(role + "/role-id", "role_id"));
@@ -95,13 +109,12 @@ final class AccessIT {
     vault.write("identity/group/name/staff", "{'member_group_ids':[]}");
     vault.delete("identity/group/name/oncall");
 
+    String group = "identity/group/name/oncall";
     for (String option : List.of("--overwrite", "--exact")) {
-      assertThat(
-              access(
-                  output(
-                      vault.recover(snapshot, "identity/group/name/oncall", option, "--dry-run"),
-                      0)))
-          .contains("policies +admin", "members +ivan", "parent_groups +staff");
+      Result result = vault.recover(snapshot, group, option, "--dry-run", "--json");
+      assertThat(changingAccess(result, group).fields(group))
+          .contains(
+              adds("policies", "admin"), adds("members", "ivan"), adds("parent_groups", "staff"));
     }
     output(
         vault.recover(
@@ -133,12 +146,13 @@ final class AccessIT {
 
     for (Result result :
         List.of(
-            vault.undo(from, to, "--dry-run"),
-            vault.recover(from, path, "secret/beside", "--dry-run"),
-            vault.recover(from, path, "--exact", "--dry-run"))) {
-      assertThat(access(output(result, 0)))
-          .contains(path, "1 entity, 1 group, 1 role, 2 users")
-          .doesNotContain("secret/");
+            vault.undo(from, to, "--dry-run", "--json"),
+            vault.recover(from, path, "secret/beside", "--dry-run", "--json"),
+            vault.recover(from, path, "--exact", "--dry-run", "--json"))) {
+      JsonPlan plan = JsonPlan.of(result, 0);
+      assertThat(plan.flagged("access")).containsExactly(path);
+      assertThat(plan.change(path).get("attachments"))
+          .isEqualTo(OperatedCluster.json("{'counts':{'entity':1,'group':1,'role':1,'user':2}}"));
     }
 
     vault.write(
@@ -151,8 +165,10 @@ final class AccessIT {
             .auth()
             .get("client_token")
             .getAsString();
-    assertThat(access(output(vault.recover(vault.withToken(token), from, path), 0)))
-        .contains("who has it now is unknown, because your token");
+    JsonPlan limited =
+        changingAccess(vault.recover(vault.withToken(token), from, path, "--json"), path);
+    assertThat(limited.change(path).get("attachments"))
+        .isEqualTo(OperatedCluster.json("{'counts':{},'gap':'permission-denied'}"));
   }
 
   @Test
@@ -164,11 +180,14 @@ final class AccessIT {
     String snapshot = vault.snapshot();
     vault.delete(role);
 
-    assertThat(access(output(vault.undo(snapshot, "--dry-run"), 0)))
-        .contains(accessor, "host=web1", "created at 20");
+    JsonObject planned = onlySecretId(vault.undo(snapshot, "--dry-run", "--json"), role);
+    assertThat(Json.text(planned, "accessor")).hasValue(accessor);
+    assertThat(Json.text(planned, "metadata")).hasValue("host=web1");
+    assertThat(planned.get("createdAt").getAsString()).startsWith("20");
     String result = output(vault.recover(snapshot, role), 0);
 
-    assertThat(access(result)).contains(accessor, "host=web1", "created at 20");
+    assertThat(result)
+        .containsSubsequence("Access changes", accessor, "created at 20", "host=web1");
     assertThat(result)
         .contains("vault write %s/secret-id-accessor/destroy secret_id_accessor=".formatted(role))
         .doesNotContain(secretId.get("secret_id").getAsString());
@@ -190,10 +209,11 @@ final class AccessIT {
 
     for (Result result :
         List.of(
-            vault.undo(snapshot, "--dry-run"),
-            vault.recover(snapshot, "auth/machines/", "--dry-run"))) {
-      assertThat(access(output(result, 0)))
-          .contains("of auth/machines/role/web works again: accessor " + accessor);
+            vault.undo(snapshot, "--dry-run", "--json"),
+            vault.recover(snapshot, "auth/machines/", "--dry-run", "--json"))) {
+      JsonObject secretId = onlySecretId(result, "auth/machines/");
+      assertThat(Json.text(secretId, "role")).hasValue("auth/machines/role/web");
+      assertThat(Json.text(secretId, "accessor")).hasValue(accessor);
     }
   }
 
@@ -229,7 +249,8 @@ final class AccessIT {
     String to = vault.snapshot();
     vault.write("secret/destroy/leaked", "{'versions':[1]}");
 
-    assertThat(output(vault.undo(from, to), 3)).contains("version 1 was destroyed");
+    assertThat(JsonPlan.of(vault.undo(from, to, "--json"), 3).notes("secret/leaked"))
+        .contains(Reason.DESTROYED_LATER.note(1));
     assertThat(vault.read("secret/data/leaked").get("data").toString()).contains("accident");
   }
 
@@ -247,14 +268,14 @@ final class AccessIT {
     vault.write(path, "{'crl':'%s'}", longer);
     String withLonger = vault.snapshot();
 
-    assertThat(access(output(vault.undo(withShorter, withLonger), 3)))
-        .contains(path, "lacks certificates that are revoked now");
+    assertThat(JsonPlan.of(vault.undo(withShorter, withLonger, "--json"), 3).codes(path))
+        .contains(Reason.LIFTS_REVOCATION);
     assertThat(vault.read(path).getAsJsonObject("serials").size()).isEqualTo(2);
     for (Runnable accident :
         List.<Runnable>of(
             () -> vault.write(path, "{'crl':'%s'}", shorter), () -> vault.delete(path))) {
       accident.run();
-      assertThat(access(output(vault.undo(withLonger), 0))).contains(path);
+      changingAccess(vault.undo(withLonger, "--json"), path);
       assertThat(vault.read(path).getAsJsonObject("serials").size()).isEqualTo(2);
     }
   }
@@ -277,9 +298,12 @@ final class AccessIT {
     String second = vault.snapshot();
     vault.delete("identity/group/name/admins");
 
-    assertThat(output(vault.undo(first, second), 3))
-        .containsSubsequence("Conflicts", "identity/group/name/admins", "was deleted after");
-    assertThat(access(output(vault.undo(second), 0))).contains("members +intern");
+    String group = "identity/group/name/admins";
+    JsonPlan plan = JsonPlan.of(vault.undo(first, second, "--json"), 3);
+    assertThat(plan.skipped(Category.CONFLICT)).contains(group);
+    assertThat(plan.codes(group)).contains(Reason.DELETED_LATER);
+    assertThat(changingAccess(vault.undo(second, "--json"), group).fields(group))
+        .contains(adds("members", "intern"));
     output(vault.undo(first, second), 0);
     assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
   }
@@ -309,12 +333,12 @@ final class AccessIT {
 
     assertThat(planOfRestore(new TestCommandLine(vault.variables()), snapshot))
         .containsSubsequence(
-            HEADING, "identity/group/name/leavers: is recreated; members +lea", "Lost")
+            "Access changes", "identity/group/name/leavers: is recreated; members +lea", "Lost")
         .contains(
             "users/bound: change token_bound_cidrs -192.0.2.0/24",
             "users/denied: change token_policies -no-secrets",
             "identity/mfa/login-enforcement/lea: is removed",
-            "sys/policies/acl/no-secrets: is removed; who has it now: 1 user")
+            "sys/policies/acl/no-secrets: is removed; now attached to 1 user")
         .doesNotContain("secret/later", "\nLogin ");
   }
 

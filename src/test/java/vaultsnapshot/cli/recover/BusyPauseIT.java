@@ -88,7 +88,7 @@ final class BusyPauseIT {
       String printed = output(vault.recover(cli, snapshot, ROLE), 0);
 
       assertThat(printed)
-          .containsPattern("would run out in that time: \\d+\n  \\d+ of auth/token/create\n")
+          .containsPattern("can't be renewed meanwhile: \\d+\n  \\d+ of auth/token/create\n")
           .contains("Recovered " + ROLE + ".")
           .doesNotContain("Warning", PauseProgress.text(Stage.REPEATING));
       assertThat(vault.has(ROLE)).isTrue();
@@ -138,7 +138,7 @@ final class BusyPauseIT {
                   vault.recover(
                       withoutMetrics(), snapshot, ROLE, "--dry-run", "--allow-lost-writes"),
                   0))
-          .contains("makes one attempt", "may meet a rotation");
+          .contains("Only one attempt", "a rotation may happen during the pause");
     } finally {
       vault.delete("database/static-roles/fixed");
     }

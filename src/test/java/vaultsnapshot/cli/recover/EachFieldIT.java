@@ -17,8 +17,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.support.fields.FieldTrial;
 import vaultsnapshot.support.fields.FieldTrial.Step;
 import vaultsnapshot.support.fields.FieldTrials;
@@ -101,8 +103,9 @@ final class EachFieldIT {
       String snapshot, Set<String> paths, Step step, Map<FieldTrial, JsonObject> before)
       throws IOException {
     Path file = Files.write(vault.file("paths.txt"), paths);
-    Result result = vault.recover(snapshot, "--overwrite", "--paths", file.toString());
+    Result result = vault.recover(snapshot, "--overwrite", "--paths", file.toString(), "--json");
     softly.assertThat(result.exitCode()).as("%s: %s", step, result.err()).isZero();
+    JsonPlan plan = JsonPlan.parse(result.out());
 
     Map<String, JsonObject> left = diff(snapshot);
     before.forEach((trial, item) -> {
@@ -118,9 +121,9 @@ final class EachFieldIT {
             .as("%s %s is left", step, trial.title())
             .allMatch(field -> field.get("credential").getAsBoolean());
         softly
-            .assertThat(result.out().contains("  " + trial.path() + ": its old "))
+            .assertThat(plan.codes(trial.path()))
             .as("%s %s is named", step, trial.title())
-            .isTrue();
+            .contains(Reason.KEPT_CREDENTIALS);
       }
     });
   }

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.LdapServer;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
@@ -135,8 +138,10 @@ final class LdapRecoveryIT {
     String[] incident = vault.around(() -> vault.delete("taken/library/team/pool"));
     writeLibrary("taken/library/other", "hal");
 
-    assertThat(output(vault.undo(incident), 3)).contains("taken/library/other");
+    JsonPlan plan = JsonPlan.of(vault.undo(incident[0], incident[1], "--json"), 3);
 
+    assertThat(plan.notes("taken/library/team/pool"))
+        .contains(Problem.LIBRARY_ACCOUNT_TAKEN.about(new FullPath("taken/library/other")));
     assertThat(vault.has("taken/library/team/pool")).isFalse();
   }
 }

@@ -109,7 +109,7 @@ final class OneScreenIT {
 
     assertThat(unwrapped(type("recover " + POLICY)))
         .containsSubsequence(
-            "last different state?", "Searching snapshot 2 of 2", "Recovered " + POLICY)
+            "most recent one that differs?", "Searching snapshot 2 of 2", "Recovered " + POLICY)
         .doesNotContain("exit");
 
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");
@@ -120,7 +120,8 @@ final class OneScreenIT {
     vault.write(POLICY, "{'policy':'# newer'}");
 
     assertThat(unwrapped(type("recover --snapshot 2025-12-24T12:30Z " + POLICY)))
-        .contains("Show the plan for replacing it?");
+        .containsSubsequence("as if you had passed --overwrite", "Apply?")
+        .containsOnlyOnce("[y/N]");
 
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");
   }
@@ -130,7 +131,7 @@ final class OneScreenIT {
     vault.write(POLICY, "{'policy':'# wrong'}");
 
     assertThat(output(run("recover", POLICY), 0))
-        .contains("Already as in the snapshot: 1")
+        .contains("1 already as in the snapshot")
         .doesNotContain("Search");
   }
 
@@ -208,16 +209,15 @@ final class OneScreenIT {
 
     String screen = type("undo " + String.join(" ", accident));
 
-    assertPlanAndResultFit(screen, "Undoing the changes");
+    assertPlanAndResultFit(screen, "Cluster:  ");
     assertThat(unwrapped(screen))
         .containsSubsequence(
-            "Changes who has access",
-            "61 items in all",
-            "Conflicts",
-            "Goes back",
-            "For 43, the present value is lost",
+            "Irreversible changes (43)",
+            "Access changes (61)",
+            "Conflicts, skipped (17)",
+            QUESTION,
             "17 conflicts")
-        .containsOnlyOnce("Conflicts: not undone");
+        .containsOnlyOnce("Conflicts, skipped");
     assertThat(output(vault.undo(accident), 3))
         .contains("--exclude kv/app/p0", "--exclude kv/app/p16");
   }

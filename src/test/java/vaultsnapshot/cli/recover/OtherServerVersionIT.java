@@ -15,10 +15,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.ExtraMember;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.CraftedSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -65,8 +68,11 @@ final class OtherServerVersionIT {
     String older = withOutdatedUser("three");
     vault.delete("sys/auth/three");
 
-    assertThat(output(vault.recover(older, "auth/three/"), ExitCode.FAILED))
-        .contains("auth/three/ is back, but doesn't work yet", "auth/three/users/THREE is stored");
+    Result result = vault.recover(older, "auth/three/", "--json");
+
+    assertThat(JsonPlan.of(result, ExitCode.FAILED).skipped(Category.NEEDS_REPAIR))
+        .containsExactly("auth/three/");
+    assertThat(result.err()).contains("auth/three/users/THREE is stored");
   }
 
   @Test
@@ -94,7 +100,7 @@ final class OtherServerVersionIT {
     TestCommandLine blind = vault.withToken(login.get("client_token").getAsString());
 
     assertThat(output(vault.recover(blind, older, "auth/five/users/five"), ExitCode.SUCCESS))
-        .contains("couldn't read 1 item back, such as auth/five/users/five");
+        .contains("Couldn't verify 1 item, such as auth/five/users/five");
   }
 
   @Test

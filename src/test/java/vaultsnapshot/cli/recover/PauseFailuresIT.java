@@ -44,6 +44,7 @@ final class PauseFailuresIT {
     Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(cli.out());
     if (backup.find()) {
       assertThat(new File(backup.group(1)).delete()).isTrue();
+      assertThat(new File(backup.group(1).replaceFirst("snap$", "json")).delete()).isTrue();
     }
   }
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
@@ -28,7 +29,9 @@ import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalNode;
@@ -104,7 +107,7 @@ final class PauseWayOutIT {
 
     assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
     assertThat(vault.admin().list(LIMITS)).containsExactlyInAnyOrder("all", "probes");
-    assertThat(output(endPause(), 0)).contains("has no pause");
+    assertThat(output(endPause(), 0)).contains("is not paused");
     output(vault.recover(before, "sys/quotas/", "--overwrite"), 0);
     assertThat(vault.read(LIMITS + "/all", "rate")).isEqualTo("5000");
   }
@@ -118,7 +121,7 @@ final class PauseWayOutIT {
 
     assertThat(output(endPause(), 0))
         .containsSubsequence(
-            "logins: set it back to 500 requests in 1 s",
+            "logins: reset it to 500 requests per 1 s",
             "vault-snapshot-pause: delete it",
             "The pause has ended.");
 
@@ -207,8 +210,10 @@ final class PauseWayOutIT {
     String before = vault.snapshot();
     vault.delete(LIMITS + "/moved", LIMITS + "/tokens");
 
-    Result refused = vault.recover(before, "sys/quotas/", "--overwrite");
-    assertThat(refused.err()).contains("Its engine had been moved from first/");
+    JsonPlan refused =
+        JsonPlan.of(vault.recover(before, "sys/quotas/", "--overwrite", "--json"), 3);
+    assertThat(refused.notes(LIMITS + "/moved"))
+        .contains(Problem.QUOTA_MOUNT_MOVED.about(new FullPath("first/")));
     assertThat(vault.admin().list(LIMITS)).containsExactly("tokens");
 
     vault.write(LIMITS + "/moved", "{'rate':999,'path':'second/'}");

@@ -10,6 +10,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** What {@code recover} and {@code undo} must do alike with secrets and tunings. */
 final class SameRulesIT {
@@ -20,11 +27,11 @@ final class SameRulesIT {
     vault = new OperatedCluster(1);
   }
 
-  private static String bringBack(String command, String snapshot, String path) {
-    return output(
+  private static JsonPlan bringBack(String command, String snapshot, String path) {
+    return JsonPlan.of(
         command.equals("undo")
-            ? vault.undo(snapshot, "--path", path)
-            : vault.recover(snapshot, path, "--overwrite"),
+            ? vault.undo(snapshot, "--path", path, "--json")
+            : vault.recover(snapshot, path, "--overwrite", "--json"),
         0);
   }
 
@@ -42,7 +49,8 @@ final class SameRulesIT {
     String snapshot = vault.snapshot();
     vault.write(engine + "/data/db", "{'data':{'value':'new'}}");
 
-    assertThat(bringBack(command, snapshot, engine + "/db")).contains("this can't be undone");
+    assertThat(bringBack(command, snapshot, engine + "/db").flagged("irreversible"))
+        .containsExactly(engine + "/db");
     assertThat(vault.read(engine + "/data/db").get("data")).isEqualTo(json("{'value':'old'}"));
   }
 
@@ -54,8 +62,9 @@ final class SameRulesIT {
     String snapshot = vault.snapshot();
     vault.delete(engine + "/metadata/db");
 
-    assertThat(bringBack(command, snapshot, engine + "/db"))
-        .contains("Vault will delete it after 24h");
+    assertThat(bringBack(command, snapshot, engine + "/db").notes(engine + "/db"))
+        .anyMatch(note ->
+            note.is(SideEffect.DELETED_AFTER) && note.values().getFirst().startsWith("24h"));
   }
 
   @ParameterizedTest
@@ -104,8 +113,12 @@ final class SameRulesIT {
     String snapshot = vault.snapshot();
     vault.delete(engine + "/metadata/db");
 
-    assertThat(output(vault.recover(vault.withToken(token), snapshot, "limited/"), 0))
-        .contains("your token may not read");
+    JsonPlan plan =
+        JsonPlan.of(vault.recover(vault.withToken(token), snapshot, "limited/", "--json"), 0);
+
+    assertThat(plan.skipped(Category.OMITTED))
+        .flatMap(plan::codes)
+        .contains(Omission.UNREADABLE_TUNING);
     assertThat(vault.has(engine + "/data/db")).isTrue();
   }
 
@@ -121,9 +134,9 @@ final class SameRulesIT {
     String snapshot = vault.snapshot();
     vault.write(config, body, 1, ca, "");
 
-    assertThat(bringBack(command, snapshot, config))
-        .contains("bring back its token_reviewer_jwt, which was erased")
-        .doesNotContain("--old-credentials");
+    assertThat(bringBack(command, snapshot, config).notes(config))
+        .contains(SideEffect.REFILLS_CREDENTIALS.note("token_reviewer_jwt"))
+        .noneMatch(note -> note.is(Reason.KEPT_CREDENTIALS));
     assertThat(vault.read(config, "token_reviewer_jwt_set")).isEqualTo("true");
 
     vault.write(config, body, 2, ca, "");
@@ -142,8 +155,8 @@ final class SameRulesIT {
         .forEach(name -> vault.write(engine + "/data/" + name, "{'data':{'value':'old'}}"));
     vault.delete(engine + "/data/deleted");
 
-    assertThat(bringBack("recover", vault.snapshot(), engine + "/"))
-        .contains("type its path:\n  skipping/deleted");
+    assertThat(bringBack("recover", vault.snapshot(), engine + "/").codes("skipping/deleted"))
+        .containsExactly(Reason.ALREADY_DELETED);
   }
 
   @Test
@@ -153,8 +166,12 @@ final class SameRulesIT {
     String snapshot = vault.snapshot();
     vault.delete("sys/mounts/limits");
 
-    assertThat(output(vault.recover(snapshot, "sys/quotas/rate-limit/slow", "--dry-run"), 3))
-        .contains("Vault has no engine at limits/");
+    JsonPlan plan =
+        JsonPlan.of(
+            vault.recover(snapshot, "sys/quotas/rate-limit/slow", "--dry-run", "--json"), 3);
+
+    assertThat(plan.notes("sys/quotas/rate-limit/slow"))
+        .contains(Problem.MOUNT_MISSING.about(new FullPath("limits/")));
     output(vault.recover(snapshot, "sys/quotas/rate-limit/slow", "limits/"), 0);
     assertThat(vault.read("sys/quotas/rate-limit/slow", "path")).isEqualTo("limits/");
   }

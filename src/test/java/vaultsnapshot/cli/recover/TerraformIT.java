@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
@@ -13,6 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.Terraform;
@@ -57,7 +60,10 @@ final class TerraformIT {
     terraform.apply("-destroy");
 
     if (HAS_AUDIT_DEVICE) {
-      assertThat(undo(3)).contains("sys/audit/file");
+      assertThat(undo(3).skipped(Category.FAILED))
+          .singleElement()
+          .asString()
+          .startsWith("sys/audit/file");
       assertThat(terraform.plannedChanges()).containsExactly("vault_audit.file[0] will be created");
       terraform.apply("-target=vault_audit.file");
     } else {
@@ -73,8 +79,12 @@ final class TerraformIT {
     terraform.apply("-var=teams=[\"shop\"]");
     terraform.apply();
 
-    assertThat(undo(0)).contains("pay-kv-replaced/", "pay-pki-replaced/");
+    JsonPlan plan = undo(0);
 
+    for (String mount : List.of("pay-kv", "pay-pki")) {
+      assertThat(plan.notes(mount + "/"))
+          .contains(SideEffect.MOVES_MOUNT_ASIDE.about(new FullPath(mount + "-replaced/")));
+    }
     assertAllIsAsBefore();
     teams.forEach(Team::assertEarlierTokenWorks);
   }
@@ -104,12 +114,12 @@ final class TerraformIT {
     teams.forEach(Team::assertEarlierTokenWorks);
   }
 
-  /** Takes the steps of docs/undo.md, and returns what the command has printed. */
-  private String undo(int exitCode) {
-    Result result = vault.undo(before, vault.snapshot());
+  /** Takes the steps of docs/undo.md. */
+  private JsonPlan undo(int exitCode) {
+    Result result = vault.undo(before, vault.snapshot(), "--json");
     terraform.putBack(oldState);
 
-    return output(result, exitCode);
+    return JsonPlan.of(result, exitCode);
   }
 
   private void assertAllIsAsBefore() throws GeneralSecurityException {

@@ -9,6 +9,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.support.servers.DynamicUsers;
 import vaultsnapshot.support.servers.PostgresServer;
@@ -31,6 +34,10 @@ final class UndoAftereffectsIT {
     assertThat(vault.undoUntil(text -> text.contains(accepted), accident).exitCode()).isNotZero();
   }
 
+  private static JsonPlan undo(String[] accident) {
+    return JsonPlan.of(vault.undo(accident[0], accident[1], "--json"), 0);
+  }
+
   private static String endOf(String engine, String name) {
     return vault
         .read(engine + "/data/" + name)
@@ -47,8 +54,10 @@ final class UndoAftereffectsIT {
     String[] accident = vault.around(() -> vault.delete("pki/issuer/ca"));
     interruptAfterTheRestore(accident);
 
-    assertThat(output(vault.undo(accident), 0)).contains("build its revocation list", "Undone");
+    JsonPlan plan = undo(accident);
 
+    assertThat(plan.codes("pki/issuer/ca")).contains(SideEffect.REBUILDS_CRL);
+    assertThat(plan.status()).isEqualTo("complete");
     assertThat(vault.read("pki/issuer/ca/crl", "crl")).contains("BEGIN X509 CRL");
     assertThat(output(vault.undo(accident), 0)).contains("There is nothing to undo");
   }
@@ -69,7 +78,8 @@ final class UndoAftereffectsIT {
           });
       interruptAfterTheRestore(accident);
 
-      assertThat(output(vault.undo(accident), 0)).contains("rotate its password");
+      assertThat(undo(accident).codes("database/static-roles/fixed"))
+          .contains(SideEffect.ROTATES_PASSWORD);
 
       assertThat(database.accepts("fixed", vault.read("database/static-creds/fixed", "password")))
           .isTrue();
@@ -94,7 +104,7 @@ final class UndoAftereffectsIT {
 
     String output = output(vault.undo(accident), 3);
 
-    assertThat(output).doesNotContain("Can't be undone");
+    assertThat(output).contains("Not everything is undone: 1 conflict.");
     assertThat(vault.read("transit/keys/k", "deletion_allowed")).isEqualTo("false");
     output(vault.follow(output), 0);
     vault.write("transit/decrypt/k-untrimmed", "{'ciphertext':'%s'}", old);
@@ -114,7 +124,7 @@ final class UndoAftereffectsIT {
         .forEach(name -> vault.write("brief/data/" + name, VALUE, "new"));
     vault.delete("brief/data/deleted");
 
-    assertThat(output(vault.undo(accident), 0)).contains("brief/later", "keep version 1");
+    assertThat(undo(accident).notes("brief/later")).contains(SideEffect.UNDELETES_VERSIONS.note(1));
 
     assertThat(List.of(endOf("brief", "during"), endOf("brief", "later"))).containsOnly("");
     assertThat(endOf("brief", "own")).isNotEmpty();
@@ -146,7 +156,7 @@ final class UndoAftereffectsIT {
     String output = output(vault.undo(accident), 0);
 
     assertThat(output)
-        .contains("has removed its versions 1, 2", "Older versions of 1 secret stay lost");
+        .contains("removed older versions (1, 2)", "Older versions of 1 secret are still missing");
     assertThat(output(vault.follow(output), 0)).contains("second");
   }
 
@@ -159,7 +169,8 @@ final class UndoAftereffectsIT {
     Waiting.until("the expiry", Duration.ofSeconds(20), () -> !vault.has("expiring/data/db"));
 
     assertThat(vault.diff(from)).contains("- expiring/db expired");
-    assertThat(output(vault.undo(from, "--path", "expiring/db"), 0))
-        .contains("has expired", "nothing to undo");
+    JsonPlan plan = JsonPlan.of(vault.undo(from, "--path", "expiring/db", "--json"), 0);
+    assertThat(plan.codes("expiring/db")).contains(Reason.EXPIRED);
+    assertThat(plan.changes()).isEmpty();
   }
 }

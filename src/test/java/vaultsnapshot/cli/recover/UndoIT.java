@@ -17,8 +17,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** Takes back accidents, while people go on working. */
 @Tag("both-products")
@@ -177,14 +183,16 @@ final class UndoIT {
                   .getAsString(),
           "{'disabled':true}");
 
-      ofTheNewGroup = vault.undo(from, to, "--path", "identity/group/name/new-id");
-      ofTheRest = vault.undo(from, to, "--exclude", "identity/group/name/new-id");
+      ofTheNewGroup = vault.undo(from, to, "--path", "identity/group/name/new-id", "--json");
+      ofTheRest = vault.undo(from, to, "--exclude", "identity/group/name/new-id", "--json");
     }
 
     @Test
     void newGroupThatWasEditedIsAConflict() {
-      assertThat(output(ofTheNewGroup, 3))
-          .contains("Conflicts", "the accident created a new one, and that was edited");
+      JsonPlan plan = JsonPlan.of(ofTheNewGroup, 3);
+
+      assertThat(plan.skipped(Category.CONFLICT)).contains("identity/group/name/new-id");
+      assertThat(plan.codes("identity/group/name/new-id")).contains(Reason.SUCCESSOR_EDITED);
     }
 
     @Test
@@ -196,11 +204,12 @@ final class UndoIT {
 
     @Test
     void userWhoWasLockedOutLaterStaysLockedOut() {
-      assertThat(output(ofTheRest, 3))
-          .contains("it doesn't get its old alias")
-          .doesNotContain("Undone.");
-      assertThat(output(vault.recover(from, "identity/entity/name/locked-out"), 3))
-          .contains("has its alias now");
+      String entity = "identity/entity/name/locked-out";
+
+      assertThat(JsonPlan.of(ofTheRest, 3).codes(entity)).contains(Reason.ALIAS_TAKEN);
+      assertThat(ofTheRest.err()).doesNotContain("Undone.");
+      assertThat(JsonPlan.of(vault.recover(from, entity, "--json"), 3).codes(entity))
+          .contains(Problem.ALIAS_IN_USE);
       assertThatThrownBy(() -> vault.logIn("auth/userpass/login/locked-out", PASSWORD))
           .hasMessageContaining("403");
     }
@@ -243,9 +252,20 @@ final class UndoIT {
 
     Result result =
         new CommandRunner(bucket)
-            .answer(vault.keys(), "undo", "2025-12-24T00:00Z", "2025-12-24T05:00Z", "--dry-run");
+            .answer(
+                vault.keys(),
+                "undo",
+                "2025-12-24T00:00Z",
+                "2025-12-24T05:00Z",
+                "--dry-run",
+                "--json");
 
-    assertThat(output(result, 0))
-        .containsPattern("growing/.*\n.*newer data.* s3://\\S+/prod/20251224T020000Z.snap");
+    assertThat(JsonPlan.of(result, 0).notices())
+        .filteredOn(notice -> notice.is(Notice.NEWER_SNAPSHOT))
+        .singleElement()
+        .satisfies(notice -> {
+          assertThat(notice.paths()).containsExactly(new FullPath("growing/"));
+          assertThat(notice.values().getFirst()).matches("s3://\\S+/prod/20251224T020000Z.snap");
+        });
   }
 }

@@ -18,8 +18,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.PostgresServer;
 import vaultsnapshot.support.servers.Waiting;
@@ -54,13 +59,17 @@ final class UndoLaterWorkIT {
     return Stream.concat(Stream.of(arguments), Stream.of(options)).toArray(String[]::new);
   }
 
+  private static JsonPlan undo(String[] arguments, int exitCode) {
+    return JsonPlan.of(vault.undo(with(arguments, "--json")), exitCode);
+  }
+
   private static List<String> list(String path, String field) {
     return Json.texts(vault.read(path), field);
   }
 
   /** Runs the command that a conflict shows. */
   private static Result takeBackAnyway(String output) {
-    Matcher command = Pattern.compile("run: vault-snapshot undo (.*)").matcher(output);
+    Matcher command = Pattern.compile("run:\n +vault-snapshot undo (.*)").matcher(output);
     assertThat(command.find()).as(output).isTrue();
     return vault.undo(command.group(1).split(" "));
   }
@@ -183,10 +192,13 @@ final class UndoLaterWorkIT {
             new ByteArrayInputStream((String.join("\n", vault.keys()) + "\n").getBytes(UTF_8)));
     TestCommandLine cli = new TestCommandLine(vault.variables());
 
-    int exitCode = cli.run(keys, "undo", accident[0], accident[1], "--confirm", "127.0.0.1");
+    int exitCode =
+        cli.run(keys, "undo", accident[0], accident[1], "--confirm", "127.0.0.1", "--json");
 
     assertThat(exitCode).as(cli.out() + cli.err()).isEqualTo(3);
-    assertThat(cli.out()).containsSubsequence("Conflicts", policy).doesNotContain("Goes back");
+    JsonPlan plan = JsonPlan.parse(cli.out());
+    assertThat(plan.skipped(Category.CONFLICT)).containsExactly(policy);
+    assertThat(plan.changes()).isEmpty();
     assertThat(vault.read(policy, "policy")).contains("later");
   }
 
@@ -205,12 +217,13 @@ final class UndoLaterWorkIT {
     writeAll.accept("old");
     String[] accident = around(() -> writeAll.accept("accident"));
     TestCommandLine cli = new TestCommandLine(vault.variables());
-    cli.when("Undoing the changes", () -> writeAll.accept("later"));
+    cli.when("Plan: ", () -> writeAll.accept("later"));
 
     Result result =
         vault.run(cli, List.of(), with(new String[] {"undo", "--confirm", "127.0.0.1"}, accident));
 
-    assertThat(output(result, 3)).contains("0 items went back, 5 conflicts");
+    assertThat(output(result, 3))
+        .contains("Plan: 5 to update.", "Not everything is undone: 5 conflicts");
     assertThat(
             List.of(
                 "sys/policies/acl/raced",
@@ -241,8 +254,7 @@ final class UndoLaterWorkIT {
     String[] accident = around(() -> vault.delete("identity/entity/name/ann"));
     vault.identity("entity", "ann", "{}");
 
-    assertThat(output(vault.undo(accident), 3))
-        .containsSubsequence("Conflicts", "identity/entity/name/ann");
+    assertThat(undo(accident, 3).skipped(Category.CONFLICT)).contains("identity/entity/name/ann");
 
     assertThat(list("identity/group/name/admins", "member_entity_ids")).isEmpty();
   }
@@ -293,13 +305,17 @@ final class UndoLaterWorkIT {
       String[] accident =
           around(() -> vault.write(config, connection, database.connectionUrl(), "two", "second"));
 
-      String output = output(vault.undo(accident), 3);
-      assertThat(output).containsSubsequence("Conflicts", config, "keeps its present username");
-      assertThat(output(vault.recover(accident[0], config, "--overwrite"), 3))
-          .contains("keeps its present username");
+      Result result = vault.undo(with(accident, "--json"));
+      JsonPlan plan = JsonPlan.of(result, 3);
+      assertThat(plan.skipped(Category.CONFLICT)).contains(config);
+      assertThat(plan.notes(config)).contains(Reason.BOUND_TO_PASSWORD.note("username"));
+      assertThat(
+              JsonPlan.of(vault.recover(accident[0], config, "--overwrite", "--json"), 3)
+                  .notes(config))
+          .contains(Problem.ACCOUNT_KEPT.note("username"));
       vault.write("database/reset/main", "{}");
 
-      output(takeBackAnyway(output), 0);
+      output(takeBackAnyway(result.err()), 0);
       assertThat(vault.read(config).toString()).contains("\"one\"");
       vault.write("database/reset/main", "{}");
     }
@@ -346,13 +362,15 @@ final class UndoLaterWorkIT {
     String[] accident =
         around(() -> vault.write(user, "{'password':'new','token_policies':'admin'}"));
 
-    assertThat(output(vault.undo(accident), 0))
-        .containsSubsequence(
-            "Changes who has access",
-            "-admin +dev",
-            "--old-credentials",
-            "Undone.",
-            "1 item keeps its credentials");
+    Result result = vault.undo(with(accident, "--json"));
+
+    JsonPlan plan = JsonPlan.of(result, 0);
+    assertThat(plan.flagged("access")).containsExactly(user);
+    assertThat(plan.fields(user))
+        .contains(new FieldDiff.Members("token_policies", List.of("admin"), List.of("dev")));
+    assertThat(plan.codes(user)).contains(Reason.KEPT_CREDENTIALS);
+    assertThat(result.err())
+        .containsSubsequence("Undone.", "credentials of 1 item were not reverted");
     output(vault.undo(with(accident, "--old-credentials", user)), 0);
 
     assertThat(Json.texts(vault.logIn("auth/userpass/login/cy", "{'password':'old'}"), "policies"))
@@ -383,7 +401,7 @@ final class UndoLaterWorkIT {
               output(
                   vault.run(vault.withToken(own), List.of(), with(new String[] {"undo"}, accident)),
                   3))
-          .contains("this run would move or replace its login method auth/moved/");
+          .contains("Moving or replacing auth/moved/ would revoke your own token");
     }
   }
 
@@ -436,8 +454,8 @@ final class UndoLaterWorkIT {
     String[] accident = around(() -> vault.write(role, "{'secret_id_bound_cidrs':'127.0.0.0/8'}"));
     vault.write(role, "{'bind_secret_id':false}");
 
-    assertThat(output(vault.undo(with(accident, "--path", role)), 3))
-        .contains("that edit has changed bind_secret_id");
+    assertThat(undo(with(accident, "--path", role), 3).notes(role))
+        .contains(Reason.EDITED_BESIDE.note("bind_secret_id"));
   }
 
   @Test
@@ -448,7 +466,7 @@ final class UndoLaterWorkIT {
     List.of("odd/app", "odd/app/db").forEach(path -> vault.write(path, "{'a':'later'}"));
 
     String output = output(vault.undo(with(accident, "--path", "odd/")), 3);
-    assertThat(output).contains("once all else in odd/app/ is undone");
+    assertThat(output).contains("once everything under it is reverted, add: --exclude odd/app\n");
     output(takeBackAnyway(output), 0);
     assertThat(Stream.of("odd/app", "odd/app/db").map(path -> vault.read(path, "a")))
         .containsExactly("old", "later");
@@ -467,8 +485,7 @@ final class UndoLaterWorkIT {
               "the deletion", Duration.ofMinutes(1), () -> !vault.has("sys/namespaces/gone"));
         });
 
-    assertThat(output(vault.undo(accident), 3))
-        .contains("sys/namespaces/gone", "1 item that can't be undone");
+    assertThat(undo(accident, 3).skipped(Category.FAILED)).containsExactly("sys/namespaces/gone");
   }
 
   @Test
@@ -503,8 +520,10 @@ final class UndoLaterWorkIT {
     output(vault.undo(with(accident, "--path", "partial/keys/urgent")), 0);
     vault.write("partial/encrypt/orders", "{'plaintext':'aGk='}");
 
-    assertThat(output(vault.undo(accident), 3))
-        .containsSubsequence("Conflicts", "partial/keys/orders", "another one was created")
-        .doesNotContain("Undone");
+    JsonPlan plan = undo(accident, 3);
+
+    assertThat(plan.skipped(Category.CONFLICT)).contains("partial/keys/orders");
+    assertThat(plan.codes("partial/keys/orders")).contains(Reason.CREATED_AGAIN);
+    assertThat(plan.status()).isEqualTo("partial");
   }
 }

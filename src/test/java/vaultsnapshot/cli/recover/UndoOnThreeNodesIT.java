@@ -11,10 +11,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.servers.Product;
@@ -37,6 +43,7 @@ final class UndoOnThreeNodesIT {
   private static List<String> beforeDryRun;
   private static List<String> afterDryRun;
   private static WritingClient client;
+  private static Result dryRun;
   private static Result result;
 
   /** A pause takes many seconds, so the tests share one. Each looks at other items. */
@@ -50,12 +57,13 @@ final class UndoOnThreeNodesIT {
     workLater();
 
     beforeDryRun = vault.diff(from);
-    output(vault.undo(from, to, "--dry-run"), 0);
+    dryRun = vault.undo(from, to, "--dry-run");
+    output(dryRun, 0);
     afterDryRun = vault.diff(from);
 
     try (WritingClient writing = new WritingClient(vault.cluster(), "busy/client/")) {
       client = writing;
-      result = vault.undo(from, to);
+      result = vault.undo(from, to, "--json");
     }
     output(result, 0);
   }
@@ -121,35 +129,50 @@ final class UndoOnThreeNodesIT {
 
   @Test
   void onePauseLosesNoWrite() {
-    assertThat(result.out()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
+    assertThat(result.err()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
     client.assertNothingIsLost(vault.admin());
   }
 
   @Test
   void planSaysWhatHappensToEachItem() {
-    assertThat(output(result, 0).replaceAll("\\s+", " "))
-        .containsSubsequence(
-            "Changes who has access",
-            "its present secret IDs (1) stop working",
-            "auth/approle/role/mailer comes back with its secret IDs (1)",
-            "auth/approle/role/web change token_ttl from 1m to 1h",
-            "identity/group/name/dev comes back with its old ID",
-            "Comes back",
-            "the present engine moves to pay-replaced/",
-            "kept as transit/keys/k-replaced",
-            "Goes back",
-            "busy/plain change value; this can't be undone",
-            "Added, and stays secret/added",
-            "Added since",
-            "secret/added",
-            "Credentials that were changed since, and stay auth/userpass/users/bob password",
-            "doesn't lock an attacker out",
-            "Undone.");
+    JsonPlan plan = JsonPlan.of(result, 0);
+    String roles = "auth/approle/role/";
+    String group = "identity/group/name/dev";
+
+    assertThat(plan.flagged("access"))
+        .contains(roles + "again", roles + "mailer", roles + "web", group);
+    assertThat(plan.notes(roles + "again")).contains(SideEffect.INVALIDATES_SECRET_IDS.note(1));
+    assertThat(plan.notes(roles + "mailer")).contains(SideEffect.WITH_SECRET_IDS.note(1));
+    assertThat(plan.fields(roles + "web")).contains(new FieldDiff.Value("token_ttl", "1m", "1h"));
+    assertThat(plan.codes(group)).contains(SideEffect.ORIGINAL_ID);
+    assertThat(plan.notes("pay/"))
+        .contains(SideEffect.MOVES_MOUNT_ASIDE.about(new FullPath("pay-replaced/")));
+    assertThat(plan.notes("transit/keys/k"))
+        .contains(SideEffect.RENAMES_KEY.about(new FullPath("transit/keys/k-replaced")));
+    assertThat(plan.changes())
+        .containsEntry(roles + "mailer", "create")
+        .containsEntry("pay/", "replace")
+        .containsEntry("transit/keys/k", "replace")
+        .containsEntry("busy/plain", "update");
+    assertThat(plan.fields("busy/plain"))
+        .containsExactly(new FieldDiff.Sensitive("value", FieldDiff.Edit.CHANGE));
+    assertThat(plan.flagged("irreversible")).contains("busy/plain");
+    assertThat(plan.skipped(Category.ADDED)).contains("secret/added");
+  }
+
+  @Test
+  void resultListsWhatAnAttackerCouldStillUse() {
+    assertThat(JsonPlan.of(result, 0).notices())
+        .anyMatch(notice ->
+            notice.is(Notice.ADDED_SINCE) && notice.paths().contains(new FullPath("secret/added")))
+        .contains(Notice.CREDENTIALS_CHANGED_SINCE.about(new FullPath("auth/userpass/users/bob")))
+        .anyMatch(notice -> notice.is(Notice.ISSUED_SINCE));
+    assertThat(result.err()).contains("Undone.");
   }
 
   @Test
   void outputHasNoRoleId() {
-    assertThat(output(result, 0)).doesNotContain(oldRoleIds);
+    assertThat(output(dryRun, 0) + output(result, 0)).doesNotContain(oldRoleIds);
   }
 
   @Test
@@ -221,9 +244,12 @@ final class UndoOnThreeNodesIT {
 
   @Test
   void secondRunHasNothingToUndo() {
-    assertThat(output(vault.undo(from, to), 0))
+    Result second = vault.undo(from, to, "--json");
+
+    assertThat(JsonPlan.of(second, 0).changes()).isEmpty();
+    assertThat(output(second, 0))
         .contains("There is nothing to undo")
-        .doesNotContain("Pausing", "Comes back", "Goes back", "secret/wrong");
+        .doesNotContain("Pausing", "secret/wrong");
   }
 
   @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.Terminal;
 
@@ -72,24 +73,23 @@ final class UndoTimesIT {
 
     assertThat(vault.has("kv/db")).isFalse();
     assertThat(output)
-        .contains("The snapshots are from 2025-12-24T13:23:00Z and 2025-12-24T14:23:00Z")
+        .contains("The nearest snapshots are from 2025-12-24T13:23:00Z and 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
     assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
-        .contains(
-            "older than your start time", "written and destroyed between two snapshots", "Undone.");
+        .contains("span more than the times you gave", "written and then lost", "Undone.");
     assertThat(vault.has("kv/db")).isTrue();
   }
 
   @Test
   void fullHoursDoNotTakeBackTheGoodWorkBefore() {
     assertThat(output(run("undo 13:00 14:00 --confirm 127.0.0.1"), 2))
-        .contains("If the accident was over by 2025-12-24T13:23:00Z");
+        .contains("If the incident was over by 2025-12-24T13:23:00Z");
 
     assertThat(vault.read("kv/good", "a")).isEqualTo("new");
   }
 
   @Test
-  void terminalOffersTheNextSnapshot() throws IOException, InterruptedException {
+  void terminalPlansUpToTheNextSnapshot() throws IOException, InterruptedException {
     Map<String, String> environment = new HashMap<>(LocalAws.shared().environment());
     environment.putAll(variables);
     environment.put("PATH", System.getenv("PATH"));
@@ -101,16 +101,17 @@ final class UndoTimesIT {
                 "stty cols 200; %s undo %s13:40Z %s13:45Z"
                     .formatted(CommandLineProcess.inShell(LocalAws.shared()), DAY, DAY),
                 screen -> {
-                  if (screen.endsWith("[y/N] ")) {
-                    return "y";
-                  }
                   return screen.endsWith("(127.0.0.1): ")
                       ? "127.0.0.1"
                       : screen.endsWith("(hidden): ") ? keys.next() : "";
                 });
 
     assertThat(output)
-        .containsSubsequence("You asked for", "Comes back", "kv/db", "Undone. 1 item");
+        .containsSubsequence(
+            "13:23:00 UTC to 2025-12-24 14:23:00 UTC",
+            "+ kv/db",
+            "span more than the times you gave",
+            "Undone. Reverted 1 item");
     assertThat(vault.has("kv/db")).isTrue();
   }
 
@@ -119,14 +120,14 @@ final class UndoTimesIT {
     vault.write("kv/later", "{'a':'b'}");
 
     assertThat(output(run("undo 13:40 15:45 --dry-run"), 2))
-        .contains(
-            "also the work that was done after the accident", "undo 2025-12-24T13:40Z --dry-run");
+        .contains("including work done after the incident", "undo 2025-12-24T13:40Z --dry-run");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"14:45", "14:23", "2025-12-24"})
   void endThatLeavesNoDoubtGoesOn(String end) {
-    assertThat(output(run("undo 13:40 " + end + " --dry-run"), 0)).contains("Comes back\n  kv/db");
+    assertThat(JsonPlan.of(run("undo 13:40 " + end + " --dry-run --json"), 0).changes())
+        .containsEntry("kv/db", "create");
   }
 
   @Test

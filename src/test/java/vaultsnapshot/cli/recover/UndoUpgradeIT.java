@@ -1,11 +1,13 @@
 package vaultsnapshot.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import com.google.gson.JsonObject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.LocalNode;
 import vaultsnapshot.support.simulation.RandomWork;
@@ -34,17 +36,20 @@ final class UndoUpgradeIT {
       assertThat(vault.diff(accident[0]))
           .filteredOn(line -> !line.startsWith("+"))
           .containsExactly("- auth/userpass/users/ann");
-      assertThat(output(vault.undo(accident), 0))
-          .contains("The server went from", "Undone. 1 item went back")
-          .doesNotContain("transit/", "response-wrapping");
+      JsonPlan plan = JsonPlan.of(vault.undo(accident[0], accident[1], "--json"), 0);
+      assertThat(plan.notices()).anyMatch(notice -> notice.is(Notice.SERVER_UPGRADED));
+      assertThat(plan.written()).containsExactly("auth/userpass/users/ann");
+      assertThat(plan.json().toString()).doesNotContain("transit/", "response-wrapping");
 
       assertThat(vault.read("sys/mounts/identity/tune")).isEqualTo(tuning);
       vault.logIn("auth/userpass/login/ann", "{'password':'secret'}");
-      assertThat(
-              output(
-                  vault.recover(accident[0], "transit/", "identity/", "--overwrite", "--dry-run"),
-                  0))
-          .doesNotContain("Differ");
+      JsonPlan rest =
+          JsonPlan.of(
+              vault.recover(
+                  accident[0], "transit/", "identity/", "--overwrite", "--dry-run", "--json"),
+              0);
+      assertThat(rest.changes()).isEmpty();
+      assertThat(rest.skipped(Category.KEPT)).isEmpty();
     }
   }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
@@ -91,10 +92,12 @@ final class UnknownRecordsIT {
     String[] snapshots = vault.around(() -> vault.write("notes/otp", "{'text':'once'}"));
     vault.restore(snapshots[0]);
 
-    assertThat(output(vault.recover(snapshots[1], "notes/", "--dry-run"), 0))
-        .containsIgnoringCase("access")
+    assertThat(
+            JsonPlan.of(vault.recover(snapshots[1], "notes/", "--dry-run", "--json"), 0)
+                .flagged("access"))
         .contains("notes/otp");
-    assertThat(output(vault.undo(snapshots[1]), 0)).containsIgnoringCase("access");
+    assertThat(JsonPlan.of(vault.undo(snapshots[1], "--json"), 0).flagged("access"))
+        .contains("notes/otp");
 
     assertThat(vault.read("notes/otp", "text")).isEqualTo("once");
   }

@@ -114,8 +114,8 @@ final class ConsequencesIT {
     String repair =
         screen.lines().filter(line -> line.contains("--old-credentials")).findFirst().orElseThrow();
     assertThat(operator.type(repair, true))
-        .contains("add the versions that only")
-        .doesNotContain("created again");
+        .contains("adds the key versions that only")
+        .doesNotContain("recreated", "deletes the current key");
 
     assertThat(DATABASE.accepts("app", staticPassword("app"))).isTrue();
     assertThat(logsIn(admin.get("database/creds/user"))).isTrue();
@@ -165,9 +165,9 @@ final class ConsequencesIT {
 
     assertThat(outcome.restore())
         .containsSubsequence(
-            "Changes who has access",
+            "Access changes",
             "auth/userpass/users/leaver: is recreated",
-            "auth/approle/role/web: a secret ID works again",
+            "auth/approle/role/web: secret ID becomes valid again",
             "are due",
             "database/static-roles/often",
             "Revoked",

@@ -32,8 +32,12 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandLineProcess.Running;
 import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.everything.IdlePlugin;
@@ -170,23 +174,21 @@ final class EverythingArrivesIT {
   void recoverNamesEachDifference(Product from, Product to) {
     Recovery recovery = arrival(from, to).recovery();
     Result done = recovery.result();
+    JsonPlan plan = JsonPlan.of(done, from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
 
-    assertThat(done.out().matches("(?s).*acl/restricted: [^\n]*allows more than before.*"))
+    assertThat(plan.codes("sys/policies/acl/restricted").contains(Omission.UNSUPPORTED_RESTRICTION))
         .as(done.out())
         .isEqualTo(from != to);
     assertNamed(
         recovery.differences(),
-        done.err() + done.out().replaceFirst("(?s).*?(?=These parts don't|$)", ""),
+        Stream.of(Category.values()).map(plan::skipped).toList().toString(),
         from == to ? "" : ONLY_IN.get(from));
-    assertThat(done.exitCode())
-        .as(done.err())
-        .isEqualTo(from == to ? ExitCode.SUCCESS : ExitCode.FAILED);
   }
 
   @ParameterizedTest
   @MethodSource("directions")
   void recoverRefusesTheNameOfAnotherKey(Product from, Product to) {
-    assertThat(arrival(from, to).occupiedName().err()).contains("another key with this name");
+    assertThat(arrival(from, to).occupiedName().err()).contains("a different key with this name");
   }
 
   @ParameterizedTest
@@ -196,7 +198,8 @@ final class EverythingArrivesIT {
 
     assertThat(Json.texts(ca.issuer(), "manual_chain")).hasSize(2);
     if (losesLimitOfCa(from, to)) {
-      assertThat(ca.result().out()).contains("leaf_not_after_behavior (so it may allow more");
+      assertThat(JsonPlan.parse(ca.result().out()).notes("pki/issuer/special"))
+          .contains(Omission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     } else {
       assertThat(Json.text(ca.issuer(), "leaf_not_after_behavior"))
           .hasValue(from == VAULT ? "always_enforce_err" : "truncate");
@@ -206,8 +209,11 @@ final class EverythingArrivesIT {
   @ParameterizedTest
   @CsvSource({"VAULT,VAULT", "OPENBAO,VAULT", "OPENBAO,OPENBAO"})
   void laterChangeOfACaIsNoticed(Product from, Product to) {
-    assertThat(arrival(from, to).ca().comparison().orElseThrow().out())
-        .contains("change leaf_not_after_behavior", "change manual_chain");
+    JsonPlan plan = JsonPlan.parse(arrival(from, to).ca().comparison().orElseThrow().out());
+
+    assertThat(plan.fields("pki/issuer/special"))
+        .map(FieldDiff::name)
+        .contains("leaf_not_after_behavior", "manual_chain");
   }
 
   @ParameterizedTest
@@ -336,6 +342,7 @@ final class EverythingArrivesIT {
                 "sys/policies/acl/special",
                 "sys/policies/acl/restricted",
                 from == OPENBAO ? "sys/policies/acl/ending" : "sys/policies/acl/reader",
+                "--json",
                 "--snapshot",
                 original.snapshot());
     List<Difference> differences =
@@ -373,7 +380,8 @@ final class EverythingArrivesIT {
     List<String> answers = new ArrayList<>(original.keys());
     answers.add("yes");
     CommandRunner cli = new CommandRunner(variables(target, target.keys().rootToken()));
-    Result done = cli.answer(answers, "recover", "pki/issuer/", "--snapshot", original.snapshot());
+    Result done =
+        cli.answer(answers, "recover", "pki/issuer/", "--json", "--snapshot", original.snapshot());
     JsonObject issuer = target.admin().get("pki/issuer/special").data();
     if (losesLimitOfCa(from, to)) {
       return new RecoveredCa(done, issuer, Optional.empty());
@@ -388,6 +396,7 @@ final class EverythingArrivesIT {
             "pki/issuer/special",
             "--overwrite",
             "--dry-run",
+            "--json",
             "--snapshot",
             original.snapshot());
     return new RecoveredCa(done, issuer, Optional.of(compared));

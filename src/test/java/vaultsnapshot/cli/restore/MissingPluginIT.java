@@ -70,7 +70,7 @@ final class MissingPluginIT {
 
   @Test
   void recoveredEngineThatDoesNotAnswerIsNoSuccess() {
-    assertThat(recovered.err()).contains("acme/ doesn't answer");
+    assertThat(recovered.err()).contains("acme/ doesn't respond");
     assertThat(recovered.out()).doesNotContain("Recovered");
     assertThat(recovered.exitCode()).isEqualTo(ExitCode.FAILED);
   }

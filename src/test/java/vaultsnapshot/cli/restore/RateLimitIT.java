@@ -88,11 +88,11 @@ final class RateLimitIT {
     answers.add("yes");
 
     Result result =
-        operator.confirmed(answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
+        operator.confirmedInProcess(
+            answers, "recover", "slow/", lost.getLast(), "--snapshot", snapshot);
 
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
-    assertThat(result.out())
-        .contains("Recovered auth/userpass/users/ann.", "Recovered the other 8 entries.");
+    assertThat(result.out()).contains("Recovered auth/userpass/users/ann.", "Recovered 9 items.");
     assertThat(result.err()).containsOnlyOnce("A rate limit quota of the cluster slows");
   }
 }

@@ -28,7 +28,7 @@ public final class PauseBench {
 
   private static final String CURL =
       "curl -fsS --cacert \"$VAULT_CACERT\" -H \"X-Vault-Token: $VAULT_TOKEN\" \"$VAULT_ADDR/v1/sys/storage/raft/snapshot\" ";
-  static final Pattern ESTIMATE = Pattern.compile("errors for about (\\d+) (s|min)");
+  static final Pattern ESTIMATE = Pattern.compile("Downtime: about (\\d+) (s|min)");
   private static final Pattern REPORT = Pattern.compile("It lasted (\\d+) (s|min)");
 
   /** The times of one round, in seconds. */
