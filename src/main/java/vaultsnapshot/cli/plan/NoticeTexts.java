@@ -11,7 +11,7 @@ final class NoticeTexts {
   static String of(Notice code, NoteText note) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          "The snapshots span more than your times, so intended changes may be reverted too. Only KV v2 writes are dated; check the other paths yourself.";
+          "The snapshots span more than your times, so intended changes may be reverted too. Only KV v2 writes are dated; check the other paths yourself. Data written and then lost within the span can't be recovered.";
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period. Known effects of upgrades are kept. If the plan has changes that nobody made, exclude them."
               .formatted(note.note().values().getFirst(), note.note().values().getLast());
