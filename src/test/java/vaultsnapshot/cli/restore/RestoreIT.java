@@ -269,7 +269,7 @@ final class RestoreIT {
               .run("restore", largeSnapshot.toString(), "--confirm", "single");
       assertThat(failed.exitCode()).as(failed.err()).isEqualTo(ExitCode.FAILED);
       assertThat(failed.err())
-          .contains("It is unclear whether the cluster was changed", "log says why");
+          .contains("It is unclear whether the cluster was changed", "log for the cause");
     }
   }
 

@@ -191,7 +191,7 @@ final class TargetChecksIT {
       case PLAIN ->
           new Applies(() ->
               assertThat(succeed(newerData).out())
-                  .containsPattern("data of Vault 2.*runs the older Vault 1.19.0"));
+                  .containsPattern("data written by Vault 2.*runs the older Vault 1.19.0"));
       case REWRITTEN ->
           refused(rewritten(oldVault, ofNewVault), "runs Vault 1.19.0. Upgrade the cluster");
       case PAUSE ->
