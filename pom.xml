@@ -97,7 +97,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Libraries in the function's package. If you add one, describe it in docs/design.md. -->
+    <!-- Libraries in the function's package. If you add one, describe it in docs/dev/design.md. -->
     <dependency>
       <groupId>com.amazonaws</groupId>
       <artifactId>aws-lambda-java-core</artifactId>

@@ -57,7 +57,7 @@ Parameters:
     ConstraintDescription: "Use the secret's full ARN, which ends with a dash and six random characters."
   AlarmEmail:
     Type: String
-    Description: The mail address for alarms. Confirm the first mail from AWS as docs/install.md says, or you get no alarms.
+    Description: The mail address for alarms. Confirm the first mail from AWS as docs/setup/install.md says, or you get no alarms.
     Default: ""
     AllowedPattern: '^([^@\s]+@[^@\s]+)?$'
   SubnetIds:

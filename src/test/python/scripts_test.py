@@ -87,7 +87,7 @@ class ScriptsTest(unittest.TestCase):
         write_script(self.folder / "vault", "echo canary")
         write_script(self.folder / "aws", "stat --format=%a secret.json; cat secret.json")
         (self.folder / "vault-ca.pem").write_text("certificate")
-        section = (ROOT / "docs/manual-setup.md").read_text().split("\n## ")[2]
+        section = (ROOT / "docs/setup/manual-setup.md").read_text().split("\n## ")[2]
         commands = "".join(re.findall("```sh\n(.*?)```", section, re.DOTALL))
         environment = {**os.environ, "PATH": f"{self.folder}:{os.environ['PATH']}"}
         stored = subprocess.run(["bash", "-ec", f"umask 022; {commands} umask"], cwd=self.folder, env=environment,
@@ -164,7 +164,7 @@ class ReleaseTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        run(*re.search("(?m)^ *tools/release.*", (ROOT / "docs/archive.md").read_text()).group().split(), cwd=ROOT)
+        run(*re.search("(?m)^ *tools/release.*", (ROOT / "docs/setup/archive.md").read_text()).group().split(), cwd=ROOT)
         folder = tempfile.TemporaryDirectory(prefix="größe mit Leerzeichen ")
         cls.addClassCleanup(folder.cleanup)
         cls.folder = pathlib.Path(folder.name)

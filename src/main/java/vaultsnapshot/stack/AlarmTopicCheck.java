@@ -80,7 +80,7 @@ public record AlarmTopicCheck(BackupStack stack) {
     return new Finding(
         Result.NOTE,
         "unsubscribe link",
-        "One click on the unsubscribe link in a mail to %s ends all alarms, and mail scanners click links. Follow \"Protect the subscription\" in docs/alarms.md."
+        "One click on the unsubscribe link in a mail to %s ends all alarms, and mail scanners click links. Follow \"Protect the subscription\" in docs/operate/alarms.md."
             .formatted(email()));
   }
 
@@ -136,7 +136,7 @@ public record AlarmTopicCheck(BackupStack stack) {
               .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
     } else {
       text =
-          "%s gets no alarms, because its subscription has expired or was ended. Subscribe again, and confirm the new mail as docs/install.md says: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
+          "%s gets no alarms, because its subscription has expired or was ended. Subscribe again, and confirm the new mail as docs/setup/install.md says: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
               .formatted(
                   email,
                   stack.account().cliOptions(),

@@ -108,7 +108,7 @@ public record BackupStack(
   public void requireFunction() throws ExplainedException {
     if (parameters.containsKey("BucketName")) {
       throw new ExplainedException(
-          "The stack %s has an early template, which this command can't read. Don't deploy into it. Follow \"A stack with the parameter BucketName\" in docs/upgrade.md."
+          "The stack %s has an early template, which this command can't read. Don't deploy into it. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
               .formatted(name));
     }
     // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.

@@ -13,11 +13,11 @@ import vaultsnapshot.core.s3.LifecycleRule;
 import vaultsnapshot.stack.StackCheck.Finding;
 import vaultsnapshot.stack.StackCheck.Result;
 
-/** Recognises a stack for which docs/upgrade.md has more than the usual steps. */
+/** Recognises a stack for which docs/operate/upgrade.md has more than the usual steps. */
 record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
   private static final String CHECK = "early version";
   private static final String STEPS =
-      "read \"Early lifecycle rules\" in docs/upgrade.md before you upgrade.";
+      "read \"Early lifecycle rules\" in docs/operate/upgrade.md before you upgrade.";
   private static final Duration S3_LIMIT = Duration.ofMinutes(1);
 
   /** Several releases have the first version's number. Only their lifecycle rules differ. */

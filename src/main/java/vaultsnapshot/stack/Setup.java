@@ -80,7 +80,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),
-            "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are right, follow \"Replace the login\" in docs/login.md. This keeps the secret, and needs no deployment."
+            "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are right, follow \"Replace the login\" in docs/setup/login.md. This keeps the secret, and needs no deployment."
                 .formatted(request.role()));
       }
       wanted.put(SamConfig.SECRET, secret.get());

@@ -72,7 +72,7 @@ record SnapshotRole(VaultSession admin, String name) {
     if (mount.isPresent() && !Json.text(mount.get(), "type").equals(Optional.of(MOUNT))) {
       throw new InvalidInputException(
           "auth/approle/",
-          "is another kind of login method. Nothing was changed. Follow docs/manual-setup.md with another path.");
+          "is another kind of login method. Nothing was changed. Follow docs/setup/manual-setup.md with another path.");
     }
     Optional<JsonObject> role = mount.isEmpty() ? Optional.empty() : data().read(rolePath());
     if (mount.isEmpty()) {

@@ -45,7 +45,7 @@ public record StackVersion(Optional<String> number) {
     }
     String remedy =
         order < 0
-            ? "To upgrade the stack, run 'sam build' and 'sam deploy', as docs/upgrade.md says."
+            ? "To upgrade the stack, run 'sam build' and 'sam deploy', as docs/operate/upgrade.md says."
             : "Get the stack's version of the command, because this one can miss what is new.";
     return Optional.of(
         "The stack has version %s, and this command has %s. %s".formatted(stack, command, remedy));

@@ -144,7 +144,7 @@ final class DeployIT {
 
   @Test
   void backupWithALabelIsListed() throws Exception {
-    String byHand = Page.read("docs/backup.md").command("./vault-snapshot backup");
+    String byHand = Page.read("docs/operate/backup.md").command("./vault-snapshot backup");
 
     assertThat(run(byHand + "\n./vault-snapshot list"))
         .containsPattern("verified .*-before-upgrade.snap");
@@ -171,7 +171,8 @@ final class DeployIT {
 
   @Test
   void documentedRestoreTestIsRecordedAndPrintsNoSecret() throws Exception {
-    String job = Page.read("docs/restore-test.md").blocks("crontab").lines().toList().getLast();
+    String job =
+        Page.read("docs/operate/restore-test.md").blocks("crontab").lines().toList().getLast();
     stack.writeSecret("canary", "the-canary-value");
     stack.invoke("SnapshotFunction", "{}");
     String command =
@@ -237,7 +238,7 @@ final class DeployIT {
 
   @Test
   void samFindsTheStackWithoutItsName() throws Exception {
-    Page alarms = Page.read("docs/alarms.md");
+    Page alarms = Page.read("docs/operate/alarms.md");
     assertThat(stack.sam(alarms.command("sam remote invoke"))).contains("\"checked\"");
     // The command fails if it doesn't find the stack.
     stack.sam(alarms.command("sam logs"));
@@ -264,7 +265,7 @@ final class DeployIT {
   @Test
   @Tag("vault")
   void documentedCommandsWork(@TempDir Path folder) throws Exception {
-    Page manual = Page.read("docs/manual-setup.md");
+    Page manual = Page.read("docs/setup/manual-setup.md");
     String commands =
         String.join(
             "",
@@ -274,16 +275,16 @@ final class DeployIT {
             "STACK=another\n",
             manual.section("1.").commands(),
             manual.section("2.").commands(),
-            Page.read("docs/login.md")
+            Page.read("docs/setup/login.md")
                 .section("Replace the login")
                 .commands()
                 .replace("STACK=vault-snapshot", "STACK=another"),
             // The new secret ID works, and the secret still has its CA.
             "aws secretsmanager get-secret-value --secret-id another --query SecretString --output text | jq 'select(.ca_cert) | {role_id, secret_id}' | vault write auth/approle/login -\n",
-            Page.read("docs/uninstall.md").section("3.").commandBlocks().getLast(),
+            Page.read("docs/operate/uninstall.md").section("3.").commandBlocks().getLast(),
             "vault auth disable approle\n",
-            Page.read("docs/backup.md").section("With the AWS CLI").commands(),
-            Page.read("docs/alarms.md").section("Start an audit now").commands(),
+            Page.read("docs/operate/backup.md").section("With the AWS CLI").commands(),
+            Page.read("docs/operate/alarms.md").section("Start an audit now").commands(),
             "jq . answer.json audit.json\n");
     Files.createSymbolicLink(
         folder.resolve("events"), InstalledTools.projectFolder().resolve("events"));

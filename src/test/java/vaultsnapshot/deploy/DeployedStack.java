@@ -199,7 +199,7 @@ final class DeployedStack implements AutoCloseable {
       JsonObject token =
           Json.object(new String(answer.readAllBytes(), StandardCharsets.UTF_8)).orElseThrow();
       aws(
-          Page.read("docs/install.md")
+          Page.read("docs/setup/install.md")
               .command("aws sns confirm-subscription")
               .replaceFirst("^aws ", "")
               .replace("TOPIC_ARN", physicalId("AlarmTopic"))

@@ -19,11 +19,11 @@ import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalAws;
 import vaultsnapshot.support.servers.LocalCluster;
 
-/** The job of docs/restore-test.md, with exactly the page's policy. */
+/** The job of docs/operate/restore-test.md, with exactly the page's policy. */
 final class RestoreTestIT {
   @AutoClose private final StandInStack stack = new StandInStack(Map.of());
   private final Policies policies =
-      StatusIT.policyOfPage("docs/restore-test.md", "Test restores", stack);
+      StatusIT.policyOfPage("docs/operate/restore-test.md", "Test restores", stack);
   @AutoClose private final GuardedCommands job = new GuardedCommands(policies);
   @AutoClose private final GuardedCommands admin = new GuardedCommands(Policies.allBut());
 

@@ -62,11 +62,12 @@ final class StackVersionIT {
 
     try {
       assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
-          .contains("an early release, so read \"Early lifecycle rules\" in docs/upgrade.md");
+          .contains(
+              "an early release, so read \"Early lifecycle rules\" in docs/operate/upgrade.md");
     } finally {
       LocalAws.shared().s3().deleteBucketLifecycle(request -> request.bucket(FIRST_VERSION.name));
     }
-    assertThat(Page.read("docs/upgrade.md").text()).contains("## Early lifecycle rules\n");
+    assertThat(Page.read("docs/operate/upgrade.md").text()).contains("## Early lifecycle rules\n");
   }
 
   @Test

@@ -134,7 +134,7 @@ final class StatusIT {
         healthy(
             Map.of("ReplicaBucketArn", "arn:aws:s3:::replica", "AlarmEmail", "a@example.com"))) {
       audit(stack);
-      Policies policies = policyOfPage("docs/status.md", "Permissions", stack);
+      Policies policies = policyOfPage("docs/operate/status.md", "Permissions", stack);
       try (GuardedCommands reader = new GuardedCommands(policies)) {
         assertThat(output(reader.run("status"), 1))
             .contains("The audit found: bucket: ", "  ok  ")

@@ -24,7 +24,9 @@ import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.template.Template;
 
-/** The commands of docs/uninstall.md remove all that a second cluster's stack leaves behind. */
+/**
+ * The commands of docs/operate/uninstall.md remove all that a second cluster's stack leaves behind.
+ */
 final class UninstallIT {
   /** The resources that stay, with the names that they have in template.yaml. */
   private static final String TEMPLATE =
@@ -106,7 +108,7 @@ final class UninstallIT {
         "vault() { [ $1 = login ] || '%s' \"$@\"; }\nsam() { '%s' -m samcli \"$@\"; }\n"
             .formatted(InstalledTools.openBao(), InstalledTools.samPython());
     String commands =
-        Page.read("docs/uninstall.md")
+        Page.read("docs/operate/uninstall.md")
             .commands()
             .replace("STACK=vault-snapshot", "STACK=" + name)
             .replace("https://vault.example.com:8200", cluster.vaultAddress());

@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A row of docs/untried.md that no step of the checklist covers would stay untried for ever. */
+/**
+ * A row of docs/reference/untried.md that no step of the checklist covers would stay untried for
+ * ever.
+ */
 final class FirstRunChecklistTest {
   @Test
   void eachUntriedRowAboutAwsNamesStepsThatSayWhatMustBeSeen() throws IOException {
     Page checklist = Page.read("docs/dev/releasing.md");
     List<String> rows =
-        Page.read("docs/untried.md")
+        Page.read("docs/reference/untried.md")
             .section("In AWS")
             .text()
             .lines()

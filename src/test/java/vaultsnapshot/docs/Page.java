@@ -17,11 +17,12 @@ public record Page(String text) {
     return new Page(Files.readString(InstalledTools.projectFolder().resolve(file)));
   }
 
-  /** Returns the paths of the pages in one of the project's folders. */
+  /** Returns the paths of the pages in a directory of the project and its subdirectories. */
   public static List<String> allIn(String folder) throws IOException {
-    try (Stream<Path> files = Files.list(InstalledTools.projectFolder().resolve(folder))) {
+    Path project = InstalledTools.projectFolder();
+    try (Stream<Path> files = Files.walk(project.resolve(folder))) {
       return files
-          .map(file -> folder + "/" + file.getFileName())
+          .map(file -> project.relativize(file).toString())
           .filter(page -> page.endsWith(".md"))
           .sorted()
           .toList();

@@ -34,11 +34,9 @@ PATH=/nonexistent
   /** Returns the user pages that have commands. */
   static List<String> pages() throws IOException {
     List<String> pages = new ArrayList<>(List.of("README.md"));
-    for (String folder : List.of("docs", "docs/outage")) {
-      for (String page : Page.allIn(folder)) {
-        if (!Page.read(page).commands().isEmpty()) {
-          pages.add(page);
-        }
+    for (String page : Page.allIn("docs")) {
+      if (!page.startsWith("docs/dev/") && !Page.read(page).commands().isEmpty()) {
+        pages.add(page);
       }
     }
     return pages;

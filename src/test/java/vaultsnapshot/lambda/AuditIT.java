@@ -102,7 +102,7 @@ final class AuditIT {
     assertThat(auditor.answer("{}").getAsJsonArray("problems").toString()).contains(key, "SHA-256");
   }
 
-  /** Follows docs/retention.md. */
+  /** Follows docs/operate/retention.md. */
   @Test
   void deletedFolderIsReportedAndBroughtBack() throws Exception {
     function.answer("{}");
@@ -197,7 +197,7 @@ final class AuditIT {
 
   /** Types a section's commands with another key than the example's. */
   private void follow(String heading, String exampleKey, String key) throws Exception {
-    String commands = Page.read("docs/retention.md").section(heading).commands();
+    String commands = Page.read("docs/operate/retention.md").section(heading).commands();
     LocalAws aws = FunctionSetup.aws();
     Shell.BASH.type(
         Shell.awsCli(aws)

@@ -17,7 +17,8 @@ import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.VaultPolicy;
 
 /**
- * The check finds what would stop a backup, and docs/manual-setup.md has the least possible policy.
+ * The check finds what would stop a backup, and docs/setup/manual-setup.md has the least possible
+ * policy.
  */
 final class CheckIT {
   private static final VaultPolicy POLICY = InstallGuide.read().policy();
@@ -56,7 +57,7 @@ final class CheckIT {
     deployment.putSecret(secret.toString());
     CheckAnswer checks = CheckAnswer.of(function);
     assertThat(checks.failedNames()).containsExactly("login");
-    assertThat(checks.finding("login")).contains("Replace the login", "docs/login.md");
+    assertThat(checks.finding("login")).contains("Replace the login", "docs/setup/login.md");
     assertThat(checks.passedNames()).contains("bucket: write");
   }
 

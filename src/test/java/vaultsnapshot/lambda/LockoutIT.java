@@ -39,7 +39,7 @@ final class LockoutIT {
         assertThatThrownBy(() -> vault.login(node, wrong))
             .hasMessageContaining("Replace the login");
       }
-      String unlock = Page.read("docs/login.md").command("vault write -f sys/locked-users");
+      String unlock = Page.read("docs/setup/login.md").command("vault write -f sys/locked-users");
 
       assertThatThrownBy(() -> vault.login(node, correct))
           .hasMessageContainingAll("locked out", unlock);

@@ -10,7 +10,7 @@ import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.LocalCluster;
 
-/** An OpenBao with the policy and the AppRole of docs/manual-setup.md. */
+/** An OpenBao with the policy and the AppRole of docs/setup/manual-setup.md. */
 public final class PreparedCluster implements AutoCloseable {
   static final List<String> POLICIES = List.of(BaoSetup.SNAPSHOT_POLICY);
 

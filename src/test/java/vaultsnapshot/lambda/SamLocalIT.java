@@ -85,7 +85,8 @@ final class SamLocalIT {
         .isEqualTo(receipt.get("sha256").getAsString());
 
     JsonObject audit =
-        SamCli.invoke(Page.read("docs/local.md").command("sam local invoke AuditFunction"), folder);
+        SamCli.invoke(
+            Page.read("docs/setup/local.md").command("sam local invoke AuditFunction"), folder);
     assertThat(audit.getAsJsonArray("readBack")).as(audit.toString()).hasSize(1);
     assertThat(deployment.keys())
         .as("a local audit stores no record")

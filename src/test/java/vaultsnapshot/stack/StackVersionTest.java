@@ -52,9 +52,7 @@ final class StackVersionTest {
   @Test
   void pagesAndTemplatesDontRepeatTheNumber() throws IOException {
     List<String> files = new ArrayList<>(List.of("README.md", "template.yaml", "replica.yaml"));
-    for (String folder : List.of("docs", "docs/dev", "docs/outage")) {
-      files.addAll(Page.allIn(folder));
-    }
+    files.addAll(Page.allIn("docs"));
     for (String file : files) {
       assertThat(Page.read(file).text())
           .as(file)

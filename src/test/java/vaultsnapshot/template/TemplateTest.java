@@ -198,7 +198,9 @@ final class TemplateTest {
                 .get("UpdateReplacePolicy")
                 .getAsString())
         .isEqualTo("Retain");
-    assertThat(Files.readString(InstalledTools.projectFolder().resolve("docs/configuration.md")))
+    assertThat(
+            Files.readString(
+                InstalledTools.projectFolder().resolve("docs/reference/configuration.md")))
         .contains("aws cloudwatch delete-alarms --alarm-names STACK-OLD_NAME-TooOldAlarm");
   }
 

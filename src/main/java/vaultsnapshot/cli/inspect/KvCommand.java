@@ -37,7 +37,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
     header = "List and print the KV secrets in a snapshot.",
     footer = {"  vault-snapshot kv list secret/app", "  vault-snapshot kv get secret/app/db"},
     description =
-        "You need the unseal keys that were valid when the snapshot was taken. See docs/open.md.",
+        "You need the unseal keys that were valid when the snapshot was taken. See docs/recover/open.md.",
     synopsisSubcommandLabel = "COMMAND")
 public record KvCommand(CommandContext context) {
   private static final Gson JSON =

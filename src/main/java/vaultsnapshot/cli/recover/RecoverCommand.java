@@ -48,7 +48,7 @@ import vaultsnapshot.recovery.write.api.LiveEngine;
       "  vault-snapshot recover auth/approle/role/web --overwrite"
     },
     description =
-        "Shows a plan and asks before writing. Requires VAULT_ADDR, a token, and the snapshot's unseal keys. See docs/recover.md.")
+        "Shows a plan and asks before writing. Requires VAULT_ADDR, a token, and the snapshot's unseal keys. See docs/recover/recover.md.")
 public final class RecoverCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of(

@@ -45,7 +45,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
       "  vault-snapshot undo 2026-11-22T13:40Z --path identity/"
     },
     description =
-        "Reverts what 'diff FROM TO' shows, with the original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/undo.md.")
+        "Reverts what 'diff FROM TO' shows, with the original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of("--path", "--paths", "--exclude", "--old-credentials");

@@ -59,7 +59,7 @@ public final class WarningTexts {
       case TargetWarning.UntestedServer _, TargetWarning.UntestedSnapshot _ ->
           "Check for a newer release of vault-snapshot, or test first: copy this cluster"
               + " into a test cluster with 'restore --copy', and run this command there"
-              + " (docs/versions.md).";
+              + " (docs/reference/versions.md).";
       case TargetWarning.LargeMountTable table ->
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());

@@ -41,7 +41,7 @@ import vaultsnapshot.stack.SetupRequest;
       "  vault-snapshot setup --cluster-name staging --config-env staging --dry-run"
     },
     description =
-        "Asks before it writes, and replaces no policy, role or secret. You need VAULT_ADDR, an administrator's token and AWS credentials. See docs/install.md.")
+        "Asks before it writes, and replaces no policy, role or secret. You need VAULT_ADDR, an administrator's token and AWS credentials. See docs/setup/install.md.")
 public final class SetupCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -149,7 +149,7 @@ public final class SetupCommand implements Callable<Integer> {
       }
     }
     context.note(
-        "Warning: The function won't send your headers. If it must pass the gateway too, add the key 'headers' to its secret. See docs/gateway.md.");
+        "Warning: The function won't send your headers. If it must pass the gateway too, add the key 'headers' to its secret. See docs/setup/gateway.md.");
     return plan;
   }
 

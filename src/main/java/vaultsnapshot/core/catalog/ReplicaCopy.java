@@ -75,7 +75,8 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
 
   /** Returns what is wrong and how to fix it. The text stays the same while the problem lasts. */
   public Optional<String> problem() {
-    String batch = " Then copy the missing snapshots with S3 Batch Replication (docs/replica.md).";
+    String batch =
+        " Then copy the missing snapshots with S3 Batch Replication (docs/setup/replica.md).";
     return switch (state) {
       case OK, WAITING -> Optional.empty();
       case STOPPED ->

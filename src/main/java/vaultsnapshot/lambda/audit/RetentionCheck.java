@@ -47,7 +47,7 @@ record RetentionCheck(
   private static final int MAX_NAMED = 5;
 
   private static final String BRING_BACK =
-      " S3 keeps deleted snapshots for at least seven days. To bring them back, follow docs/retention.md. After seven days, this problem is no longer reported.";
+      " S3 keeps deleted snapshots for at least seven days. To bring them back, follow docs/operate/retention.md. After seven days, this problem is no longer reported.";
 
   /**
    * Reports deleted snapshots.

@@ -87,7 +87,7 @@ final class SpareKeyCheck {
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
           key,
-          "S3 failed to copy the spare key to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/replica.md).");
+          "S3 failed to copy the spare key to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/setup/replica.md).");
     }
   }
 

@@ -26,7 +26,7 @@ import vaultsnapshot.core.tasks.Task;
  */
 public record BucketCheck(Bucket bucket) {
   private static final String APPLY =
-      " Deploy the stack again, or set up your own bucket as docs/existing-bucket.md describes.";
+      " Deploy the stack again, or set up your own bucket as docs/setup/existing-bucket.md describes.";
 
   /** The condition key of statements that exempt administrators. */
   private static final String ADMINISTRATORS = "aws:PrincipalArn";

@@ -335,7 +335,7 @@ public final class SealedSnapshot {
       throw new ExplainedException(
           ("The snapshot has no entry %s, so it can't be read. If it comes from a newer"
                   + " server that stores its seal configuration elsewhere, use a newer release of"
-                  + " vault-snapshot (docs/versions.md).")
+                  + " vault-snapshot (docs/reference/versions.md).")
               .formatted(SEAL_CONFIG));
     }
     return StoredJson.read(SEAL_CONFIG, entry(SEAL_CONFIG), SealConfig.class);

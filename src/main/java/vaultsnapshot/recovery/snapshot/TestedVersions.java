@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The products and minor versions that the tests use, as servers or as recorded snapshots. {@code
- * TestedVersionsTest} compares the list with these, and with {@code docs/versions.md}.
+ * TestedVersionsTest} compares the list with these, and with {@code docs/reference/versions.md}.
  */
 public final class TestedVersions {
   static final List<ServerVersion> ALL =

@@ -46,7 +46,7 @@ public final class UnknownContent {
       throw new Refusal(
           ("%s has content that this release of the CLI doesn't recognize: %s. It"
                   + " can't be rewritten safely, so nothing was changed. Use a newer release, or"
-                  + " 'vault operator raft snapshot restore' (docs/versions.md).")
+                  + " 'vault operator raft snapshot restore' (docs/reference/versions.md).")
               .formatted(subject, String.join(", ", unknown)));
     }
   }

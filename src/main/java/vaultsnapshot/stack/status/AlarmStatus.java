@@ -112,7 +112,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
     if (stack.isNew(now) && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)) {
       return "On a new stack, it ends within an hour after 'vault-snapshot backup'.";
     }
-    return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/alarms.md.");
+    return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operate/alarms.md.");
   }
 
   private Severity severity(String title) {

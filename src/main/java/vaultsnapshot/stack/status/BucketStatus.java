@@ -169,7 +169,7 @@ final class BucketStatus {
           + "run: AWS_MAX_ATTEMPTS=1 aws lambda invoke %s --cli-read-timeout 0 --function-name %s audit.json"
               .formatted(stack.account().cliOptions(), Printable.shellWord(stack.auditFunction()));
     } catch (ExplainedException unknownFunction) {
-      return advice + "follow \"Start an audit now\" in docs/alarms.md.";
+      return advice + "follow \"Start an audit now\" in docs/operate/alarms.md.";
     }
   }
 

@@ -189,7 +189,7 @@ final class OpenIT {
   @Tag("vault")
   void pageShowsWhoCouldReadASecret(Shell shell) throws Exception {
     String commands =
-        Page.read("docs/open.md")
+        Page.read("docs/recover/open.md")
             .section("Who could")
             .commands()
             .replace("secret/data/app/db", "app/db")

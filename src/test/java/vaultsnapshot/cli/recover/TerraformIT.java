@@ -114,7 +114,7 @@ final class TerraformIT {
     teams.forEach(Team::assertEarlierTokenWorks);
   }
 
-  /** Takes the steps of docs/undo.md. */
+  /** Takes the steps of docs/recover/undo.md. */
   private JsonPlan undo(int exitCode) {
     Result result = vault.undo(before, vault.snapshot(), "--json");
     terraform.putBack(oldState);

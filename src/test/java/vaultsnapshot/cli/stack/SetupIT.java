@@ -293,7 +293,7 @@ final class SetupIT {
     String rules =
         String.join(
             "\n",
-            Page.read("docs/manual-setup.md")
+            Page.read("docs/setup/manual-setup.md")
                 .commands()
                 .lines()
                 .filter(line -> line.startsWith("path "))
@@ -315,7 +315,7 @@ final class SetupIT {
     "policy, has other rules",
     "role, 'token_no_default_policy, token_ttl, secret_id_num_uses'",
     "method, another kind of login method",
-    "secret ID, in docs/login.md. This keeps the secret"
+    "secret ID, in docs/setup/login.md. This keeps the secret"
   })
   void otherContentOfVaultIsNeverReplaced(String what, String message) throws IOException {
     switch (what) {

@@ -36,12 +36,12 @@ import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
- * Damages a cluster of three nodes in every way that docs/restore.md and docs/outage describe, and
- * repairs it with the commands of these pages.
+ * Damages a cluster of three nodes in every way that docs/recover/restore.md and docs/outage
+ * describe, and repairs it with the commands of these pages.
  */
 public final class Drill implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final String RESTORE = "docs/restore.md";
+  private static final String RESTORE = "docs/recover/restore.md";
   private static final String CLUSTER_LOST = "docs/outage/cluster-lost.md";
   private static final String KMS_KEY_LOST = "docs/outage/kms-key-lost.md";
   private static final String KMS_KEY = "key-of-the-drill";
@@ -141,7 +141,7 @@ public final class Drill implements AutoCloseable {
   void loseKmsKey() throws IOException, InterruptedException {
     System.out.println("KMS key lost, with HashiCorp Vault");
     prepare();
-    walk(Page.read("docs/spare-key.md").commandBlocks());
+    walk(Page.read("docs/setup/spare-key.md").commandBlocks());
     aws.setKmsKeyEnabled(KMS_KEY, false);
     destroy();
     // This page is written for auto-unseal, so none of its commands is left out.
@@ -215,7 +215,7 @@ public final class Drill implements AutoCloseable {
   }
 
   private static List<String> preparation() throws IOException {
-    return Page.read("docs/install.md").section("6. Prepare").commandBlocks();
+    return Page.read("docs/setup/install.md").section("6. Prepare").commandBlocks();
   }
 
   private static List<String> steps(String page) throws IOException {

@@ -1,4 +1,4 @@
-/** Runs the commands of docs/restore.md and docs/outage on real servers. */
+/** Runs the commands of docs/recover/restore.md and docs/outage on real servers. */
 @NullMarked
 package vaultsnapshot.programs.drill;
 

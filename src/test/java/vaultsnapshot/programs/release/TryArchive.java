@@ -92,7 +92,7 @@ public final class TryArchive {
                 InstalledTools.samPython(),
                 SampleSamConfig.FILE,
                 archive,
-                Page.read("docs/manual-setup.md").section("With Terraform").commands()),
+                Page.read("docs/setup/manual-setup.md").section("With Terraform").commands()),
         List.of(),
         environment,
         folder);

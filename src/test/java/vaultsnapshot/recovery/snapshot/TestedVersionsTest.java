@@ -38,7 +38,7 @@ final class TestedVersionsTest {
   @Test
   void pageHasTheSameList() throws IOException {
     Stream<String> rows =
-        Files.readAllLines(Path.of("docs/versions.md")).stream()
+        Files.readAllLines(Path.of("docs/reference/versions.md")).stream()
             .filter(line -> line.matches("\\| (Vault|OpenBao) \\d.*"))
             .map(TestedVersionsTest::minor);
 

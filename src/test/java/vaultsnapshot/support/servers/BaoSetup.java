@@ -21,7 +21,8 @@ public final class BaoSetup {
   }
 
   /**
-   * Creates the policy from {@code docs/manual-setup.md}, under the name {@link #SNAPSHOT_POLICY}.
+   * Creates the policy from {@code docs/setup/manual-setup.md}, under the name {@link
+   * #SNAPSHOT_POLICY}.
    */
   public void snapshotPolicy() {
     policy(SNAPSHOT_POLICY, InstallGuide.read().policy().hcl());

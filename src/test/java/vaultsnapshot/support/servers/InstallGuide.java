@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The Vault policy and AppRole that {@code docs/manual-setup.md} tells the reader to create.
+ * The Vault policy and AppRole that {@code docs/setup/manual-setup.md} tells the reader to create.
  *
  * @param roleSettings the settings of the AppRole, without its policies
  */
@@ -21,11 +21,11 @@ public record InstallGuide(VaultPolicy policy, Map<String, Object> roleSettings)
   private static final Pattern ROLE =
       Pattern.compile("vault write auth/approle/role/snapshot token_policies=snapshot (.+)");
 
-  /** Reads {@code docs/manual-setup.md}. */
+  /** Reads {@code docs/setup/manual-setup.md}. */
   public static InstallGuide read() {
     try {
       String page =
-          Files.readString(InstalledTools.projectFolder().resolve("docs/manual-setup.md"));
+          Files.readString(InstalledTools.projectFolder().resolve("docs/setup/manual-setup.md"));
       return new InstallGuide(
           VaultPolicy.parse(find(POLICY, page)),
           Arrays.stream(find(ROLE, page).strip().split(" +"))
@@ -40,7 +40,7 @@ public record InstallGuide(VaultPolicy policy, Map<String, Object> roleSettings)
     Matcher matcher = pattern.matcher(page);
     if (!matcher.find()) {
       throw new TestServerException(
-          "docs/manual-setup.md doesn't contain this command: " + pattern);
+          "docs/setup/manual-setup.md doesn't contain this command: " + pattern);
     }
     return matcher.group(1);
   }

@@ -11,7 +11,10 @@ import vaultsnapshot.support.simulation.Thing.Kind;
 /** The cases in which {@code recover} and {@code undo} differ on purpose. */
 public record KnownDifferences(
     Map<String, Thing> from, Map<String, Thing> now, List<String> paths) {
-  /** Returns the row of the table in {@code docs/get-data-back.md} that applies, if any does. */
+  /**
+   * Returns the row of the table in {@code docs/recover/get-data-back.md} that applies, if any
+   * does.
+   */
   public Optional<String> find() {
     Map<String, Boolean> rows = new LinkedHashMap<>();
     rows.put(

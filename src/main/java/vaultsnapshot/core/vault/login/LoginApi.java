@@ -63,7 +63,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String advice(Login login, Attempt attempt, VaultResponse response) {
     // Vault reports a failed connection to STS with status 400, like a rejected identity.
     if (login instanceof Login.Aws && response.body().contains("error making request")) {
-      return "Vault couldn't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/login.md";
+      return "Vault couldn't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md";
     }
     String check =
         attempt.check() + ". If the auth method has another path, set mount in the AWS secret";
@@ -121,7 +121,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                       secretId.stream().toArray(Secret[]::new)),
               secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
                   ? "secret_id in the AWS secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
-                  : "role_id and secret_id in the AWS secret. The secret_id can be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Replace the login\" in docs/login.md");
+                  : "role_id and secret_id in the AWS secret. The secret_id can be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Replace the login\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
           password(mount, user, password);
       case Login.Ldap(String mount, String user, Secret password) ->

@@ -19,7 +19,8 @@ import java.util.function.Consumer;
  *   <li>If it needs a library, add that to {@code pom.xml} with the scope {@code provided}, so that
  *       only the command gets it. {@code ./test --all} prints its line for {@code
  *       tools/requirements/libraries.txt}.
- *   <li>Name the seal in {@code README.md} (Limits), {@code docs/keys.md} and {@code docs/move.md}.
+ *   <li>Name the seal in {@code README.md} (Limits), {@code docs/recover/keys.md} and {@code
+ *       docs/operate/move.md}.
  * </ol>
  *
  * No other class or test changes. Every command then opens the seal's snapshots and restores into

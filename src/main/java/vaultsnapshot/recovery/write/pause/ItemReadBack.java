@@ -27,7 +27,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 public final class ItemReadBack {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
   private static final String OTHER_PLACE =
-      "This server version may store such items under a different key. Read the item with 'vault-snapshot open', and write it through the API (docs/versions.md).";
+      "This server version may store such items under a different key. Read the item with 'vault-snapshot open', and write it through the API (docs/reference/versions.md).";
 
   private final List<ExpectedItem> items;
 

@@ -33,7 +33,10 @@ import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Product;
 import vaultsnapshot.support.servers.WorkFolder;
 
-/** Follows docs/login.md from AppRole to IAM authentication, with a real Vault and an STS stub. */
+/**
+ * Follows docs/setup/login.md from AppRole to IAM authentication, with a real Vault and an STS
+ * stub.
+ */
 @Tag("vault")
 final class AwsIamLoginIT {
   private static final String SECRET_KEY = "secret-key";
@@ -67,7 +70,7 @@ final class AwsIamLoginIT {
     variables.put("VAULT_ADDR", cluster.vaultAddress());
     variables.put("VAULT_TOKEN", cluster.keys().rootToken());
     variables.put("VAULT_CACERT", cluster.ca().writePem(folder.resolve("ca.pem")).toString());
-    String commands = Page.read("docs/login.md").section("Log in with AWS IAM").commands();
+    String commands = Page.read("docs/setup/login.md").section("Log in with AWS IAM").commands();
     Shell.BASH.type(
         Shell.awsCli(aws)
             + "vault() { '%s' \"$@\"; }\n".formatted(Product.VAULT.program())
