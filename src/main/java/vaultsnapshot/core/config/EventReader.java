@@ -14,6 +14,9 @@ import vaultsnapshot.core.errors.Problems;
 /**
  * Reads and validates the events of both functions: the {@code time}, and {@code label} and {@code
  * action}, in {@code detail} or outside of it. Use a result only if there are no problems.
+ *
+ * <p>An event can't set Vault's address. Otherwise anyone who can invoke the function could make it
+ * send its credentials to their own host.
  */
 public final class EventReader {
   private static final String LABEL = "label";

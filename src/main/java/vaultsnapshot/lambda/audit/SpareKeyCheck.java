@@ -25,6 +25,9 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 /**
  * Checks that the spare keys are as they were stored, and that one fits the newest snapshot. It
  * compares hashes, and decrypts nothing.
+ *
+ * <p>The audit can't authenticate a spare key, so it remembers each one's hash. Neither function
+ * can write or tag objects under that prefix.
  */
 final class SpareKeyCheck {
   /** People also delete a spare key on purpose, so the report must end some day. */

@@ -8,6 +8,9 @@ import vaultsnapshot.recovery.snapshot.FullPath;
 /**
  * Decides which changes concern access. It looks only at what is touched, and never at the
  * direction: a policy that comes back can deny, and a setting that goes away can open.
+ *
+ * <p>Judging each setting would require Vault's whole policy engine, and a wrong guess would hide
+ * the line that matters.
  */
 final class AccessRule {
   /** In these engines, all that isn't known to be harmless counts, also unknown records. */

@@ -23,6 +23,9 @@ import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 /**
  * An archive with other entries than the snapshot that it is made from. It needs no disk space,
  * because the entries are computed each time it is read.
+ *
+ * <p>It would lose whatever the verifier lists as unknown content, so callers must check for that
+ * first.
  */
 public final class RewrittenArchive {
   private final OpenSnapshot original;

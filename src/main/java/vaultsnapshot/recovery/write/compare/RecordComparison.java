@@ -45,6 +45,9 @@ import vaultsnapshot.recovery.write.references.ReferenceIndex;
  * Compares the records of an item in an older snapshot with those that the cluster has now, and
  * computes what they become. An item that still exists keeps its present credentials unless it is
  * told otherwise, because clients and other systems know only those.
+ *
+ * <p>For a deleted item, all records are written, including those that still exist, because the
+ * server can tidy them away at any time.
  */
 public final class RecordComparison {
 

@@ -22,6 +22,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 /**
  * The IDs in a snapshot, and the items that name them. Tokens, leases and KV data don't count, and
  * neither does an entity that only a login has created.
+ *
+ * <p>The search matches whole values in settings and identities, and UUIDs and accessors in
+ * policies. It doesn't depend on the kind of item, so it also covers plugins.
  */
 public final class ReferenceIndex implements ClusterIds {
   /** What is searched of {@code sys/}. Its other folders can have millions of records. */
