@@ -84,7 +84,7 @@ final class ReasonTexts {
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
-      case EXPIRED -> "expired as scheduled before the incident";
+      case EXPIRED -> "expired on a schedule that was set before the incident";
       case DESTROYED_VERSIONS ->
           "its older versions (%s) stay destroyed. To read one, run:%s"
               .formatted(note.values(), readVersion(note));

@@ -3,6 +3,7 @@ package vaultsnapshot.programs.bench;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.support.fakes.KvSnapshot;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.Waiting;
 
 /**
@@ -82,20 +84,29 @@ public final class AccidentBench {
     try (BenchCluster cluster = BenchCluster.start()) {
       accident.happen(cluster, items);
       cluster.snapshot("to.snap");
-      return Candidate.measure(
-          List.of(
-              new Candidate(
-                  "`diff`", () -> run(cluster, "diff from.snap to.snap", items + " deleted")),
-              new Candidate(
-                  "`undo --dry-run`",
-                  () ->
-                      run(cluster, "undo from.snap to.snap --dry-run --all", "-" + (items - 1)))));
+      Path jar = InstalledTools.commandLineJar();
+      String undo = "undo from.snap to.snap --dry-run --all";
+      String lastItem = "-" + (items - 1);
+      List<Candidate> candidates =
+          new ArrayList<>(
+              List.of(
+                  new Candidate(
+                      "`diff`",
+                      () -> run(cluster, jar, "diff from.snap to.snap", items + " deleted")),
+                  new Candidate("`undo --dry-run`", () -> run(cluster, jar, undo, lastItem))));
+      Optional.ofNullable(System.getProperty("baseline"))
+          .map(Path::of)
+          .ifPresent(other ->
+              candidates.add(
+                  new Candidate(
+                      "`undo --dry-run`, baseline", () -> run(cluster, other, undo, lastItem))));
+      return Candidate.measure(candidates);
     }
   }
 
-  private static Cost run(BenchCluster cluster, String arguments, String expected)
+  private static Cost run(BenchCluster cluster, Path jar, String arguments, String expected)
       throws IOException, InterruptedException {
-    Cost cost = cluster.run(arguments);
+    Cost cost = cluster.run(jar, arguments);
     if (!cluster.output().contains(expected)) {
       throw new IOException("This command printed a wrong result: " + arguments);
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.support.servers.BaoApi;
+import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.WorkFolder;
 
@@ -46,10 +47,14 @@ record BenchCluster(LocalCluster server, WorkFolder folder) implements AutoClose
 
   /** Runs {@code vault-snapshot}, and enters the unseal keys. */
   Cost run(String arguments) throws IOException, InterruptedException {
+    return run(InstalledTools.commandLineJar(), arguments);
+  }
+
+  Cost run(Path jar, String arguments) throws IOException, InterruptedException {
     Files.write(folder.resolve("keys"), unsealKeys());
     return shell(
         "%s %s < keys > output 2>&1 || { tail output >&2; false; }"
-            .formatted(CommandJvm.command(), arguments));
+            .formatted(CommandJvm.command(jar), arguments));
   }
 
   /** Returns what the last {@link #run} has printed. */

@@ -20,6 +20,10 @@ final class CommandJvm {
 
   /** Returns the beginning of a shell's command, to which the arguments are added. */
   static String command() throws IOException {
+    return command(InstalledTools.commandLineJar());
+  }
+
+  static String command(Path jar) throws IOException {
     return "'%s/bin/java' %s -jar '%s'"
         .formatted(
             System.getProperty("java.home"),
@@ -28,6 +32,6 @@ final class CommandJvm {
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining(" ")),
-            InstalledTools.commandLineJar().toAbsolutePath());
+            jar.toAbsolutePath());
   }
 }
