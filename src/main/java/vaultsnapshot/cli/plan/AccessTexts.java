@@ -19,6 +19,8 @@ public final class AccessTexts {
   private AccessTexts() {}
 
   /**
+   * Returns what a policy is attached to, and the secret IDs that become valid again.
+   *
    * @param listsAll whether to list every secret ID, and not only a few
    */
   public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.Note;
@@ -59,14 +60,29 @@ public final class SavedPlanCheck {
    *
    * @param fresh the plan for the whole request
    * @param limited the plan without the unlisted paths
+   * @param isCompared false for a path whose mount was moved or disabled, and whose change
+   *     therefore appears elsewhere
    */
-  public List<Skip> findOutdated(Plan fresh, Plan limited, Function<PlannedChange, String> macs) {
+  public List<Skip> findOutdated(
+      Plan fresh,
+      Plan limited,
+      Predicate<FullPath> isCompared,
+      Function<PlannedChange, String> macs) {
     Map<FullPath, Problem> found = new TreeMap<>();
     Set<FullPath> written =
         limited.changes().stream().map(PlannedChange::path).collect(Collectors.toSet());
-    for (PlannedChange change : fresh.changes()) {
-      if (listed.containsKey(change.path()) && !written.contains(change.path())) {
-        found.put(change.path(), Problem.NEEDS_UNLISTED_CHANGE);
+    Set<FullPath> pending =
+        fresh.changes().stream().map(PlannedChange::path).collect(Collectors.toSet());
+    Set<FullPath> failing =
+        fresh.failures().stream().filter(this::isNew).map(Skip::path).collect(Collectors.toSet());
+    boolean hasUnlisted = !findUnlisted(fresh).isEmpty();
+    for (FullPath path : listed.keySet()) {
+      if (hasUnlisted
+          && !written.contains(path)
+          && (pending.contains(path)
+              || !isCompared.test(path)
+              || path.withFolders().stream().skip(1).anyMatch(failing::contains))) {
+        found.put(path, Problem.NEEDS_UNLISTED_CHANGE);
       }
     }
     for (PlannedChange change : limited.changes()) {

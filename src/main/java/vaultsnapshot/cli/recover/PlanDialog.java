@@ -69,6 +69,7 @@ record PlanDialog(
         check.findOutdated(
             planned.plan(),
             limited.plan(),
+            planned.comparedPaths(),
             new PlanMacs(limited.source().keyring(), report, limited.request())::of);
     if (!outdated.isEmpty()) {
       runRecord.planned(report);

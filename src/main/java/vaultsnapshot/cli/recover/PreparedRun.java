@@ -4,11 +4,15 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.write.pause.PausePlan;
@@ -40,6 +44,12 @@ interface PreparedRun {
   /** Returns what a saved plan needs to plan again. */
   JsonObject request();
 
+  /**
+   * Returns a test of whether a path's mount is still in place, so that a difference would show at
+   * that path.
+   */
+  Predicate<FullPath> comparedPaths() throws IOException;
+
   /** Plans again without the changes at exactly these paths. */
   PreparedRun withholding(Set<FullPath> paths) throws IOException, InterruptedException;
 
@@ -53,4 +63,12 @@ interface PreparedRun {
   Approval approval(PauseOptions options) throws IOException, InterruptedException;
 
   RunResult apply(PauseStep pause) throws IOException, InterruptedException;
+
+  static Predicate<FullPath> outside(Stream<Engine> mounts) {
+    Set<FullPath> paths =
+        mounts
+            .flatMap(mount -> Stream.of(mount.path(), mount.tuningPath()))
+            .collect(Collectors.toSet());
+    return path -> path.withFolders().stream().noneMatch(paths::contains);
+  }
 }

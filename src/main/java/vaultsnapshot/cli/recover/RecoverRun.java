@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -26,8 +27,11 @@ import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.Selection;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.snapshot.Engine;
+import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.write.api.LiveEngine;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 
 /** A plan of {@code recover} for one snapshot. Creating it changes nothing. */
@@ -133,6 +137,24 @@ final class RecoverRun implements PreparedRun {
   @Override
   public JsonObject request() {
     return RecordJson.tree(RecoverArguments.of(request));
+  }
+
+  /** Writes through the API are listed under the path that their mount has now. */
+  @Override
+  public Predicate<FullPath> comparedPaths() throws IOException {
+    Engines older = new Engines(source());
+    List<LiveEngine> destinations = plan.online().engines();
+    Stream<Engine> moved =
+        destinations.stream()
+            .flatMap(live ->
+                older
+                    .byUuid(live.uuid())
+                    .filter(old -> !old.fullPath().equals(live.fullPath()))
+                    .stream());
+    return PreparedRun.outside(Stream.concat(moved, plan.pause().engines().stream()))
+        .and(path -> older.owning(path.text()).isPresent())
+        .or(path ->
+            destinations.stream().anyMatch(live -> path.text().startsWith(live.fullPath())));
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -158,6 +159,19 @@ final class UndoRun implements PreparedRun {
   @Override
   public JsonObject request() {
     return RecordJson.tree(arguments);
+  }
+
+  @Override
+  public Predicate<FullPath> comparedPaths() {
+    return PreparedRun.outside(
+        inputs.accident().older().all().stream()
+            .filter(old ->
+                cluster
+                    .engines()
+                    .byUuid(old.uuid())
+                    .filter(now ->
+                        now.namespace().equals(old.namespace()) && !now.mount().isHalfRemoved())
+                    .isEmpty()));
   }
 
   @Override

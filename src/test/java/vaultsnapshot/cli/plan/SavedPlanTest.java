@@ -46,7 +46,7 @@ final class SavedPlanTest {
 
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws IOException {
     return new SavedPlanCheck(SavedPlan.read(save(saved), Operation.UNDO))
-        .findOutdated(fresh, fresh, MACS).stream()
+        .findOutdated(fresh, fresh, _ -> true, MACS).stream()
             .map(skip -> skip.reasons().getFirst().code())
             .toList();
   }
@@ -150,7 +150,7 @@ final class SavedPlanTest {
               + text.substring(value.end()));
       try {
         new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO))
-            .findOutdated(incident(0).plan(), incident(0).plan(), MACS);
+            .findOutdated(incident(0).plan(), incident(0).plan(), _ -> true, MACS);
       } catch (InvalidInputException explained) {
         assertThat(explained).hasMessageContaining("Nothing was changed");
       }

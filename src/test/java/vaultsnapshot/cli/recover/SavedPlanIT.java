@@ -178,6 +178,25 @@ final class SavedPlanIT {
     assertThat(vault.has("identity/entity/name/bob")).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void listedSecretWhoseMountIsGoneDoesNotCountAsDone(String command) {
+    vault.enable(command, "kv1");
+    vault.write(command + "/db", "{'password':'right'}");
+    String snapshot = vault.snapshot();
+    vault.delete(command + "/db");
+    if (command.equals("undo")) {
+      output(vault.undo(snapshot, "--out", file), 0);
+      vault.delete("sys/mounts/undo");
+    } else {
+      output(vault.recover(snapshot, "recover/db", "--out", file), 0);
+      vault.move("recover", "moved");
+    }
+
+    assertThat(JsonPlan.of(apply(vault, command), 3).codes(command + "/db"))
+        .contains(Problem.NEEDS_UNLISTED_CHANGE);
+  }
+
   @Test
   void truncatedFileIsRejected() throws IOException {
     savePlan("undo");
