@@ -122,7 +122,7 @@ record UndoDialog(
 
   private Span spanOf(OpenSnapshot from, OpenSnapshot to, Optional<PlanReport.Snapshot> end)
       throws IOException, InterruptedException {
-    Accident accident = new Accident(from, to, target.namespace());
+    Accident accident = new Accident(from, to, target.namespace(), end.isEmpty());
     return new Span(accident, end, WritesOutside.find(accident, to, arguments.window()));
   }
 

@@ -51,6 +51,7 @@ public final class Accident {
   private final Engines older;
   private final RecordNames names;
   private final Scope scope;
+  private final boolean endsNow;
   private final List<ChangedItem> changes;
   private final TouchedItems touched;
   private final List<ServerVersion> versions;
@@ -62,8 +63,9 @@ public final class Accident {
    * Compares the snapshots.
    *
    * @param namespace the one in which the user types paths. What lies outside it doesn't count
+   * @param endsNow whether the second snapshot is one of the running cluster
    */
-  public Accident(OpenSnapshot from, OpenSnapshot to, String namespace)
+  public Accident(OpenSnapshot from, OpenSnapshot to, String namespace, boolean endsNow)
       throws IOException, InterruptedException {
     from.namespace(namespace); // Explains if it doesn't exist.
     if (to.takenAt().isBefore(from.takenAt())) {
@@ -71,6 +73,7 @@ public final class Accident {
           "Arguments",
           "FROM is the later snapshot. Specify the snapshot from before the incident first");
     }
+    this.endsNow = endsNow;
     this.older = new Engines(from);
     this.names = new RecordNames(from);
     this.scope = new Scope(FullPath.prefixOf(namespace), "");
@@ -215,7 +218,7 @@ public final class Accident {
     return Merge.join(
             Stream.of(
                 records,
-                returned.findFollowUps(),
+                returned.findFollowUps(endsNow),
                 new LimitedVersions(older, states, cluster.engines(), choice, records).find()))
         .plus(returned.findRevokedCas())
         .plus(findUnwritten(choice));

@@ -41,15 +41,20 @@ record ReturnedItems(Engines older, ThreeStates states, PresentCluster cluster, 
             && !states.to.items().containsKey(item.id());
   }
 
-  /** Returns the requests that are still missing for items that are back. */
-  Merge findFollowUps() throws IOException, InterruptedException {
+  /**
+   * Returns the requests that are still missing for items that are back.
+   *
+   * @param endsNow if so, an item that an interrupted run has recreated no longer looks touched
+   */
+  Merge findFollowUps(boolean endsNow) throws IOException, InterruptedException {
     Repairs repairs =
         new Repairs(
             older,
             new LiveEngines(cluster.session().data("")),
             Optional.of(cluster.engines()),
-            this::isChosenAndTouched,
-            this::wasLost);
+            (engine, item) ->
+                endsNow ? choice.wantsWith(engine.path(), item) : isChosenAndTouched(engine, item),
+            role -> (!endsNow || states.from.items().containsKey(role.id())) && wasLost(role));
     return new Merge(List.copyOf(repairs.find(older.all())), List.of());
   }
 

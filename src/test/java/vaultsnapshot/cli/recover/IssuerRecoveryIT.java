@@ -7,6 +7,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.restore.Stage;
 
 /** A recovered CA gets its CRL, and becomes the default again. */
 @Tag("both-products")
@@ -36,6 +37,23 @@ final class IssuerRecoveryIT {
     output(vault.recover(before, "ca/issuer/root"), 0);
 
     assertThat(vault.read("ca/issuer/root/crl", "crl")).contains("BEGIN X509 CRL");
+  }
+
+  /** The second run's incident ends now, so it no longer contains the deletion. */
+  @Test
+  @Tag("openbao-only")
+  void savedUndoUpToNowBuildsTheCrlWhenItIsRepeated() {
+    String before = snapshotWithCa("other");
+    vault.delete("other/issuer/root");
+    String plan = vault.file("plan.json").toString();
+    output(vault.undo(before, "--out", plan), 0);
+    output(
+        vault.undoUntil(text -> text.contains(PauseProgress.text(Stage.APPLYING)), "--plan", plan),
+        3);
+
+    output(vault.undo("--plan", plan), 0);
+
+    assertThat(vault.read("other/issuer/root/crl", "crl")).contains("BEGIN X509 CRL");
   }
 
   @Test
