@@ -99,7 +99,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   }
 
   private String uncovered(UncoveredTime time, String typedFrom) {
-    return "This doesn't cover the time from %s to %s. %s, run:\n  vault-snapshot diff %s%s%s%s"
+    return "This doesn't cover the time from %s to %s. %s, run:\n  %s diff %s%s%s%s"
         .formatted(
             time.snapshotTime(),
             time.asked(),
@@ -107,6 +107,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
                 .map(next ->
                     "The next snapshot is from %s. To compare up to that".formatted(next.time()))
                 .orElse("There is no later snapshot yet. To compare with the running cluster"),
+            CommandContext.program(),
             Printable.shellWord(typedFrom),
             time.next().map(next -> " " + Printable.shellWord(next.key())).orElse(""),
             scope.path().isEmpty() ? "" : " --path " + Printable.shellWord(scope.path()),
@@ -149,9 +150,10 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
         .max(Comparator.comparingLong(interval -> interval.diff().count(Kind.DELETED)))
         .ifPresent(worst ->
             context.note(
-                "To see the changes until %s, run:\n  vault-snapshot diff %s %s%s%s"
+                "To see the changes until %s, run:\n  %s diff %s %s%s%s"
                     .formatted(
                         worst.until(),
+                        CommandContext.program(),
                         Printable.shellWord(worst.from()),
                         Printable.shellWord(worst.to()),
                         withLines ? " --path " + Printable.shellWord(scope.path()) : "",
@@ -183,9 +185,10 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
         (paths.size() <= MAX_TYPED ? paths : List.of(scope.path().replaceFirst("/?$", "/")))
             .stream().map(Printable::shellWord).collect(Collectors.joining(" "));
     return Optional.of(
-        "To revert the last change, made before %s, run:\n  vault-snapshot recover %s --snapshot %s --overwrite%s"
+        "To revert the last change, made before %s, run:\n  %s recover %s --snapshot %s --overwrite%s"
             .formatted(
                 interval.until(),
+                CommandContext.program(),
                 words,
                 Printable.shellWord(interval.from()),
                 context.sharedOptions()));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.cli.plan.AccessTexts;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -24,11 +25,15 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 final class NextSteps {
   private static final String NEW_SPARE_KEY =
       "Create a new spare key after this cluster's first backup, because the one you used"
-          + " can't decrypt its new snapshots:\n  vault-snapshot spare-key";
+          + " can't decrypt its new snapshots:\n  "
+          + CommandContext.program()
+          + " spare-key";
 
   private static final String POSSIBLE_PAUSE =
       "If clients get HTTP 429 errors, the snapshot was taken while 'recover' had paused"
-          + " client requests. To resume them, run:\n  vault-snapshot end-pause";
+          + " client requests. To resume them, run:\n  "
+          + CommandContext.program()
+          + " end-pause";
 
   private NextSteps() {}
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.Rotations;
 import vaultsnapshot.recovery.restore.Rotations.LostKey;
@@ -80,8 +81,9 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
 
   private String recover(List<String> paths, String options) {
     return line(
-        "vault-snapshot recover %s --snapshot %s%s%s"
+        "%s recover %s --snapshot %s%s%s"
             .formatted(
+                CommandContext.program(),
                 paths.stream().map(Printable::shellWord).collect(Collectors.joining(" ")),
                 shellWord(backup),
                 options,

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.restore;
 
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.SealableNamespace;
@@ -9,7 +10,7 @@ import vaultsnapshot.recovery.restore.Stage;
 
 /** The texts for the steps of a restore. The pause of {@code recover} contains a restore too. */
 public final class StageTexts {
-  private static final String END = "vault-snapshot end-pause";
+  private static final String END = CommandContext.program() + " end-pause";
 
   private StageTexts() {}
 

@@ -105,11 +105,11 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         "Unknown snapshot '" + path + "'",
 """
 there is no such file, and it looks like a path in Vault. To recover that path, run:
-  vault-snapshot recover %1$s
+  %2$s recover %1$s
 To see how it has changed, run:
-  vault-snapshot diff newest --path %1$s\
+  %2$s diff newest --path %1$s\
 """
-            .formatted(Printable.shellWord(path)));
+            .formatted(Printable.shellWord(path), CommandContext.program()));
   }
 
   private static String whyNoFile(Path path) {

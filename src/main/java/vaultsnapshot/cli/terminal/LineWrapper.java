@@ -21,7 +21,7 @@ final class LineWrapper {
 
   /** A command ends with its line, or with its closing quote. */
   private static final String COMMAND =
-      "(?:(?:\\./)?(?:vault-snapshot|vault|bao|aws|sam|ssh|export) |source <|VAULT_ADDR=).*";
+      "(?:(?:(?:\\S*/)?vault-snapshot|vault|bao|aws|sam|ssh|export) |source <|VAULT_ADDR=).*";
 
   private static final Pattern WORD = Pattern.compile(COMMAND + "|\\(?'[^']*+'\\S*+|\\S++");
 
