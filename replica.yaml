@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: A bucket for copies of Vault snapshots from another Region or account.
+Description: A replica bucket for Vault snapshots from another Region or account.
 
 # Deploy this first, in the other Region or account. Then set its two outputs as parameters of template.yaml.
 
@@ -31,17 +31,18 @@ Parameters:
   SourceRoleArn:
     Type: String
     Description: >-
-      Only if the main stack is in another account: its replication role, such as
-      arn:aws:iam::111122223333:role/vault-snapshot-ReplicationRole-*. The role needn't exist yet. Its name begins with
-      the first 34 characters of the stack's name.
+      The main stack's replication role, such as arn:aws:iam::111122223333:role/vault-snapshot-ReplicationRole-*. Set this
+      only if the main stack is in another account. The role doesn't need to exist yet. Its name starts with the first 34
+      characters of the main stack's name.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:iam::[0-9]{12}:role/[A-Za-z0-9_+=.@/-]+[*]?)?$'
     ConstraintDescription: "Use a role's ARN. Only its last character can be *."
   KeepDeletedDays:
     Type: Number
     Description: >-
-      Only with SourceRoleArn: how many days you can bring back a copy after it has expired. An attacker in the main
-      stack's account can make all copies expire. Without SourceRoleArn, it is 7 days, as in the main stack.
+      How many days an expired replica remains recoverable. This matters because an attacker in the main stack's account
+      can make all replicas expire. Applies only with SourceRoleArn. Otherwise, the period is 7 days, as in the main
+      stack.
     Default: 35
     MinValue: 7
     MaxValue: 36500

@@ -41,23 +41,24 @@ Metadata:
 Parameters:
   ClusterName:
     Type: String
-    Description: A name for the cluster. Its snapshots are stored in a folder of this name.
+    Description: A name for the cluster, used as the S3 prefix for its snapshots.
     AllowedPattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$'
     ConstraintDescription: "Use letters, digits, dots, dashes and underscores, 63 at most."
   VaultAddr:
     Type: String
-    Description: The https addresses of the cluster's nodes or its gateway, separated by commas. The function has only IPv4.
+    Description: Comma-separated HTTPS addresses of the cluster's nodes or its gateway. The function only supports IPv4.
     MaxLength: 1000
     AllowedPattern: '^https://[A-Za-z0-9._:\[\]-]+(/[A-Za-z0-9._~-]+)*/?(,\s*https://[A-Za-z0-9._:\[\]-]+(/[A-Za-z0-9._~-]+)*/?)*$'
-    ConstraintDescription: "Use addresses such as https://vault-1.example.com:8200, separated by commas without blanks."
+    ConstraintDescription: "Use addresses such as https://vault-1.example.com:8200, separated by commas without spaces."
   CredentialsSecretArn:
     Type: String
-    Description: The ARN of the Secrets Manager secret that holds the function's login to Vault.
+    Description: The ARN of the Secrets Manager secret that holds the function's Vault credentials.
     AllowedPattern: '^arn:[a-z-]+:secretsmanager:[a-z0-9-]+:[0-9]{12}:secret:[A-Za-z0-9/_+=.@-]{1,512}-[A-Za-z0-9]{6}$'
     ConstraintDescription: "Use the secret's full ARN, which ends with a dash and six random characters."
   AlarmEmail:
     Type: String
-    Description: The mail address for alarms. Confirm the first mail from AWS as docs/setup/install.md says, or you get no alarms.
+    Description: >-
+      The email address for alerts. To receive them, confirm the SNS subscription as described in docs/setup/install.md.
     Default: ""
     AllowedPattern: '^([^@\s]+@[^@\s]+)?$'
   SubnetIds:
@@ -72,21 +73,23 @@ Parameters:
     AllowedPattern: '^(sg-[0-9a-f]+(,sg-[0-9a-f]+)*)?$'
   Schedule:
     Type: String
-    Description: When to take a snapshot, in UTC, for example rate(1 hour) or cron(0 2 * * ? *). Use none for a schedule of your own.
+    Description: >-
+      When to take a snapshot, in UTC, for example rate(1 hour) or cron(0 2 * * ? *). Use none to trigger backups
+      yourself.
     Default: rate(1 hour)
     AllowedPattern: '^(none|rate\((1 (minute|hour|day)|([2-9]|[1-9][0-9]+) (minutes|hours|days))\)|cron\([^ ]+ [^ ]+ (\? [^ ]+ [^ ?]+|[^ ?]+ [^ ]+ \?) [^ ]+\))$'
-    ConstraintDescription: "Use rate(1 hour), rate(6 hours), none, or cron with six fields, of which one of the two for days is a question mark."
+    ConstraintDescription: "Use rate(1 hour), rate(6 hours), none, or a six-field cron expression with ? as day-of-month or day-of-week."
   MaxAgeHours:
     Type: Number
-    Description: Maximum age of the newest scheduled snapshot before you get an alarm, in hours. Use 26 for daily backups.
+    Description: Alert when the newest scheduled snapshot is older than this many hours. Use 26 for daily backups.
     Default: 3
     MinValue: 1
     MaxValue: 8760
   RestoreTestDays:
     Type: String
     Description: >-
-      Maximum age of the last restore test before you get an alarm, in days. A failed test also sends an alarm. Use 2 for a
-      daily test, and 0 for no alarms. CloudWatch alarms can't look back more than seven days.
+      Alert when a restore test fails, or when none has passed for this many days. Use 2 for a daily test, or 0 to disable
+      these alarms. CloudWatch alarms can't look back more than seven days.
     Default: "0"
     AllowedValues: ["0", "1", "2", "3", "4", "5", "6", "7"]
   RetentionDays:
@@ -98,19 +101,21 @@ Parameters:
   Staging:
     Type: String
     Description: >-
-      Use stream to upload during the download. Use tmp to download first, which keeps Vault busy for less time. With tmp,
-      a snapshot can have up to 10 GB.
+      Use stream to upload to S3 while downloading from Vault. Use tmp to download to disk first, which keeps Vault busy
+      for less time but limits snapshots to 10 GB.
     Default: stream
     AllowedValues: [stream, tmp]
   MemoryMegabytes:
     Type: Number
-    Description: Memory of each function. Use 512 if a new account refuses more. Less than 1769 also means less than one vCPU.
+    Description: >-
+      Memory for each function, in MB. Use 512 if a new account's Lambda quota rejects more. Below 1769, a function gets
+      less than one vCPU.
     Default: 1769
     MinValue: 512
     MaxValue: 10240
   ExistingBucketName:
     Type: String
-    Description: An existing bucket to use instead of a new one. Add the rules of the output LifecycleRules to it.
+    Description: An existing bucket to use instead of a new one. Add the rules from the LifecycleRules output to it.
     Default: ""
     AllowedPattern: '^([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])?$'
   EncryptionKey:
@@ -122,8 +127,8 @@ Parameters:
   ObjectLockMode:
     Type: String
     Description: >-
-      Object Lock prevents the deletion of snapshots in the new bucket. Permitted users can lift a GOVERNANCE lock. No one
-      can lift a COMPLIANCE lock. You can't turn Object Lock off later.
+      Object Lock prevents the deletion of snapshots in the new bucket. Authorized users can bypass GOVERNANCE mode. No
+      one can bypass COMPLIANCE mode. You can't disable Object Lock later.
     Default: none
     AllowedValues: [none, GOVERNANCE, COMPLIANCE]
   ObjectLockDays:
@@ -134,7 +139,7 @@ Parameters:
     MaxValue: 36500
   ReplicaBucketArn:
     Type: String
-    Description: A versioned bucket in another Region or account, for copies of new snapshots. replica.yaml creates one.
+    Description: A versioned bucket in another Region or account to replicate new snapshots to. replica.yaml creates one.
     Default: ""
     AllowedPattern: '^(arn:[a-z0-9-]+:s3:::[a-z0-9][a-z0-9.-]{1,61}[a-z0-9])?$'
   ReplicaKeyArn:
@@ -165,7 +170,7 @@ Rules:
   AlarmsReachSomeone:
     Assertions:
       - Assert: !Not [!And [!Equals [!Ref AlarmEmail, ""], !Equals [!Ref AlarmTopicArn, ""]]]
-        AssertDescription: Set AlarmEmail or AlarmTopicArn. Otherwise you get no alarm when backups stop.
+        AssertDescription: Set AlarmEmail or AlarmTopicArn. Otherwise you won't be alerted when backups stop.
   SubnetsNeedSecurityGroups:
     Assertions:
       - Assert: !Or
@@ -181,7 +186,7 @@ Rules:
     RuleCondition: !Not [!Equals [!Ref ExistingBucketName, ""]]
     Assertions:
       - Assert: !And [!Equals [!Ref ReplicaBucketArn, ""], !Equals [!Ref ObjectLockMode, none]]
-        AssertDescription: Set up replication and Object Lock of an existing bucket yourself.
+        AssertDescription: The stack can't configure replication or Object Lock on an existing bucket. Configure them yourself.
 
 # CloudFormation can't multiply. No alarm uses the row for 0, but each allowed value needs a valid one.
 Mappings:
@@ -762,11 +767,11 @@ Resources:
     Properties:
       AlarmName: !Sub "${AWS::StackName}-${ClusterName}-TooOldAlarm"
       AlarmDescription: !Sub >-
-        The newest scheduled snapshot of ${ClusterName} is older than ${MaxAgeHours} hours, or the hourly check
-        doesn't run. Run "vault-snapshot check", or invoke ${SnapshotFunction} with {"detail": {"action": "check"}}: the
-        answer says what to change. If all checks pass, read the newest ERROR line in the log group ${Logs}, or check the schedule. If the answer
-        is about another cluster, ClusterName was changed in the stack ${AWS::StackName}: deploy a stack for each cluster.
-        If the cluster ${ClusterName} no longer exists, delete this alarm.
+        The newest scheduled snapshot of ${ClusterName} is older than ${MaxAgeHours} hours, or the hourly age check isn't
+        running. To find the cause, run "vault-snapshot check", or invoke ${SnapshotFunction} with {"detail": {"action":
+        "check"}}. If all checks pass, read the newest ERROR line in the log group ${Logs}, or check the schedule. If the
+        result shows a different cluster, ClusterName was changed in the stack ${AWS::StackName}: deploy a stack for each
+        cluster. If the cluster ${ClusterName} no longer exists, delete this alarm.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       OKActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Metrics:
@@ -809,8 +814,8 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        A backup of ${ClusterName} took more than 12 minutes. Its timeout is 15 minutes. The field
-        "durations" in its receipt shows the slow step.
+        A backup of ${ClusterName} took more than 12 minutes, and the timeout is 15 minutes. To find the slow stage, see
+        "durations" in the receipt (the .json object next to the snapshot).
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: AWS/Lambda
       MetricName: Duration
@@ -828,9 +833,9 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        The newest snapshot of ${ClusterName} is more than 30 percent smaller than the one before, without tokens and leases.
-        If you didn't delete that much data, tag the older snapshot with retention=kept.
-        To see what is missing, run "vault-snapshot diff --since DATE" with yesterday's date.
+        The newest snapshot of ${ClusterName} is more than 30 percent smaller than the previous one, excluding tokens and
+        leases. If this is unexpected, tag the older snapshot with retention=kept so that it doesn't expire. To see what is
+        missing, run "vault-snapshot diff --since DATE" with yesterday's date.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: SizeDropPercent
@@ -846,9 +851,9 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        The newest snapshot of ${ClusterName} comes from another cluster than the one before, or from a new cluster with
-        the data of an older snapshot. If you didn't expect this, check VaultAddr and the cluster. The last snapshot
-        before the change is kept for the longest time in RetentionDays.
+        The newest snapshot of ${ClusterName} comes from a different cluster than the previous one, or from a new cluster
+        restored from an older snapshot. If this is unexpected, check VaultAddr and the cluster. The last snapshot before
+        the change is kept for the longest period in RetentionDays.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: ClusterChanged
@@ -866,8 +871,8 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        The daily audit of the snapshots of ${ClusterName} found new problems. In the log group ${Logs}, each of the newest
-        WARN lines with "new":true names one problem and says how to fix it.
+        The daily backup audit of ${ClusterName} found new problems. For each problem and its fix, see the newest WARN lines
+        with "new":true in the log group ${Logs}.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: NewAuditProblems
@@ -885,8 +890,8 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        While this alarm is on, the snapshots of ${ClusterName} have problems that the daily audit found. When it is OK, all
-        of them are gone.
+        The daily backup audit of ${ClusterName} reports unresolved problems. This alarm returns to OK when all of them are
+        fixed.
       OKActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: AuditProblems
@@ -902,8 +907,8 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmDescription: !Sub >-
-        No audit of the snapshots of ${ClusterName} has finished for 26 hours. Read the newest lines of
-        ${AuditFunction} in the log group ${Logs}.
+        No backup audit of ${ClusterName} has finished for 26 hours. Check the latest output of ${AuditFunction} in the log
+        group ${Logs}.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Metrics:
         - Id: finished
@@ -973,17 +978,17 @@ Outputs:
     Description: The function that takes backups. Invoke it to back up now or to check the setup.
     Value: !Ref SnapshotFunction
   BucketName:
-    Description: The bucket with the snapshots. It stays when you delete the stack.
+    Description: The bucket that stores the snapshots. It is retained when you delete the stack.
     Value: !If [CreatesBucket, !Ref Bucket, !Ref ExistingBucketName]
   KeyArn:
     Condition: CreatesKey
-    Description: The KMS key of the snapshots. You need it to read them. It stays when you delete the stack.
+    Description: The KMS key required to read the snapshots. It is retained when you delete the stack.
     Value: !GetAtt Key.Arn
   FunctionRoleArn:
     Description: The function's IAM role. You need it to set up the aws auth method in Vault.
     Value: !GetAtt SnapshotRole.Arn
   Graph:
-    Description: The age of the newest snapshot, changes of its size, and the duration of backups.
+    Description: A CloudWatch graph of snapshot age, size changes and backup duration.
     Value: !Sub "https://${AWS::Region}.console.aws.amazon.com/cloudwatch/home?region=${AWS::Region}#metricsV2:graph=~(metrics~(~(~'VaultSnapshot~'NewestAgeSeconds~'Cluster~'${ClusterName})~(~'VaultSnapshot~'SizeDropPercent~'Cluster~'${ClusterName})~(~'AWS*2fLambda~'Duration~'FunctionName~'${SnapshotFunction}))~view~'timeSeries~stat~'Maximum~period~3600~region~'${AWS::Region}~start~'-P30D~end~'P0D)"
   LifecycleRules:
     Condition: UsesExistingBucket
@@ -1017,7 +1022,7 @@ Outputs:
   KeyPolicy:
     Condition: UsesExistingBucket
     Description: >-
-      If a KMS key encrypts your bucket, add these statements to the key's policy. With them, both functions may use the key.
+      If a KMS key encrypts your bucket, add these statements to the key policy so that both functions can use the key.
     Value: !Sub
       - >-
         {"Version": "2012-10-17", "Statement": [

@@ -17,7 +17,7 @@ LOGS = ROOT / "target"
 LOCALSTACK_IMAGE = "localstack/localstack:4.14.0"
 STAND_IN_LABEL = "vault-snapshot.stand-in"
 START_TIMEOUT_SECONDS = 60
-NO_ENGINE = ("'docker version' finds no engine. Start Docker Desktop, or run 'sudo systemctl start docker'. "
+NO_ENGINE = ("Can't connect to the Docker engine. Start Docker Desktop, or run 'sudo systemctl start docker'. "
              "If it isn't installed, run 'sudo apt install docker.io' first.")
 
 

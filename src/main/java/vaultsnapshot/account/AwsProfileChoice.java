@@ -160,7 +160,7 @@ public final class AwsProfileChoice {
       throw new InvalidInputException(
           "Settings",
           Printable.line(
-              "The AWS profile '%s' of %s doesn't exist. %s"
+              "The AWS profile '%s' from %s doesn't exist. %s"
                   .formatted(
                       name,
                       origin(chosen),

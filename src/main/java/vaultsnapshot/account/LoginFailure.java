@@ -49,21 +49,22 @@ final class LoginFailure {
     List<Throwable> causes = Failures.chain(failure);
     return of(
         chain.name(),
-        "gives no credentials: %s. %s"
+        "failed to provide credentials: %s. %s"
             .formatted(cause(chain, causes.getLast()), remedy(chain, causes)));
   }
 
   private static String cause(ProfileChain chain, Throwable root) {
     // The parser quotes what it has read, which can be a key.
     if (root.getClass().getName().contains(".jackson.")) {
-      return "the login's data isn't valid JSON";
+      return "the credential data isn't valid JSON";
     }
     String text =
         switch (root) {
           case NoSuchFileException _ when chain.withIdentityCenter().isPresent() ->
               "you aren't logged in";
           case NoSuchFileException missing -> "the file " + missing.getFile() + " doesn't exist";
-          case UnknownHostException _ -> "a name can't be resolved (" + root.getMessage() + ")";
+          case UnknownHostException _ ->
+              "a host name can't be resolved (" + root.getMessage() + ")";
           case InterruptedException _ -> "the login was interrupted";
           case AwsServiceException refused -> new AwsAnswer(refused).describe();
           default -> Failures.message(root);
@@ -80,7 +81,7 @@ final class LoginFailure {
     return logInAgain(chain)
         .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
         .orElse(
-            "Check its keys and its role. To try it, run: aws sts get-caller-identity"
+            "Check the profile's access keys and role. To test it, run: aws sts get-caller-identity"
                 + option(chain.name()));
   }
 
@@ -103,7 +104,7 @@ final class LoginFailure {
             chain
                 .with(ProfileProperty.CREDENTIAL_PROCESS)
                 .map(name ->
-                    "Log in with the program that is the credential_process of '%s', or correct that setting."
+                    "Log in with the credential_process tool of the profile '%s', or correct that setting."
                         .formatted(name)));
   }
 

@@ -112,9 +112,9 @@ final class MfaProfile implements AwsCredentialsProvider {
     } catch (AwsServiceException refused) {
       String problem =
           serial.isPresent() && code.isEmpty()
-              ? "needs an MFA code, and there is no terminal to ask for it. Give the command the keys that this prints, and no profile: aws configure export-credentials --format env --profile "
+              ? "needs an MFA code, but there is no terminal to prompt for it. Instead of the profile, use the temporary credentials from: aws configure export-credentials --format env --profile "
                   + Printable.shellWord(profile.name())
-              : "was refused its role (%s). Check the MFA code. Each code works only once."
+              : "couldn't assume its role (%s). Check the MFA code. Each code works only once."
                   .formatted(new AwsAnswer(refused).code());
       SdkClientException failure = LoginFailure.of(profile.name(), problem);
       failure.addSuppressed(refused);
@@ -135,7 +135,7 @@ final class MfaProfile implements AwsCredentialsProvider {
       String typed = "";
       while (typed != null && !typed.strip().matches("\\d{6}")) {
         terminal.write(
-            "Enter the 6 digits of the MFA code for %s: "
+            "Enter the 6-digit MFA code for %s: "
                 .formatted(Printable.line(serial))
                 .getBytes(UTF_8));
         typed = terminal.readLine();

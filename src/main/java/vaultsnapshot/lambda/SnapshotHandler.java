@@ -47,7 +47,8 @@ public final class SnapshotHandler implements RequestStreamHandler {
 
   private final String secretId =
       environment.required(
-          "CREDENTIALS_SECRET", "the ARN of the Secrets Manager secret with the login");
+          "CREDENTIALS_SECRET",
+          "the ARN of the Secrets Manager secret with the function's Vault credentials");
   private final AwsEndpoints endpoints = AwsEndpoints.takeOver(environment);
   private final PartBuffers buffers = PartBuffers.forHeap();
 

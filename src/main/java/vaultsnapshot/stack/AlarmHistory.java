@@ -41,7 +41,7 @@ public record AlarmHistory(BackupStack stack) {
     } catch (ExplainedException failure) {
       return List.of(
           Finding.unchecked(
-              AlarmTopicCheck.TOPIC, "CloudWatch could send its last alarm", failure));
+              AlarmTopicCheck.TOPIC, "CloudWatch delivered its last alarm notification", failure));
     }
   }
 

@@ -33,7 +33,7 @@ public record AlarmTopicCheck(BackupStack stack) {
           new Finding(
               Result.FAILED,
               TOPIC,
-              "No alarm gets through, because CloudWatch can't use the topic's key alias/aws/sns. Give %s a key whose policy allows cloudwatch.amazonaws.com, or no key."
+              "Alerts can't be delivered, because CloudWatch can't use the topic's key alias/aws/sns. Encrypt %s with a KMS key whose policy allows cloudwatch.amazonaws.com, or disable its encryption."
                   .formatted(topic)));
     } catch (ExplainedException failure) {
       return List.of(Finding.unchecked(TOPIC, "CloudWatch can use the topic's key", failure));
@@ -80,7 +80,7 @@ public record AlarmTopicCheck(BackupStack stack) {
     return new Finding(
         Result.NOTE,
         "unsubscribe link",
-        "One click on the unsubscribe link in a mail to %s ends all alarms, and mail scanners click links. Follow \"Protect the subscription\" in docs/operate/alarms.md."
+        "One click on the unsubscribe link in an email to %s stops all alerts, and email scanners follow links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
             .formatted(email()));
   }
 
@@ -89,9 +89,9 @@ public record AlarmTopicCheck(BackupStack stack) {
       return new Finding(
           Result.FAILED,
           StackCheck.MAIL,
-          "Alarms reach nobody, because their SNS topic or its subscription was deleted. Create a topic, set AlarmTopicArn to it, and deploy.");
+          "No one receives alerts, because the SNS topic or its subscription was deleted. Create a topic, set AlarmTopicArn to its ARN, and redeploy.");
     }
-    return Finding.unchecked(StackCheck.MAIL, "anybody gets the alarm mails", failure);
+    return Finding.unchecked(StackCheck.MAIL, "anyone receives alerts", failure);
   }
 
   /** Returns the states of the subscriptions of AlarmEmail, or of all if it is empty. */
@@ -126,17 +126,17 @@ public record AlarmTopicCheck(BackupStack stack) {
       text =
           (confirmed
                   ? "The topic has a confirmed subscription: "
-                  : "Alarms reach nobody. Subscribe to the topic ")
+                  : "No one receives alerts. Subscribe to the topic ")
               + topic;
     } else if (confirmed) {
       text = email + " has confirmed its subscription.";
     } else if (states.contains(PENDING)) {
       text =
-          "%s gets no alarms yet. Don't click the link in the mail from AWS Notifications, but copy its Token, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
+          "%s won't receive alerts until the subscription is confirmed. Instead of clicking the link in the email from AWS Notifications, copy the link's Token parameter and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
               .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
     } else {
       text =
-          "%s gets no alarms, because its subscription has expired or was ended. Subscribe again, and confirm the new mail as docs/setup/install.md says: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
+          "%s doesn't receive alerts, because its subscription has expired or was removed. Subscribe again, then confirm as described in docs/setup/install.md: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
               .formatted(
                   email,
                   stack.account().cliOptions(),

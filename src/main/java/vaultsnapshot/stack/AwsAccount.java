@@ -115,7 +115,9 @@ public record AwsAccount(String region, Optional<String> profile) {
       throw new ExplainedException(
           failed
               + answer.describe()
-              + (isDenial(error) ? ". Use current AWS credentials with this permission." : "."),
+              + (isDenial(error)
+                  ? ". Check that your AWS credentials are valid and have this permission."
+                  : "."),
           error);
     } catch (SdkClientException failure) {
       Optional<String> setting = AwsSettingsError.explain(failure);

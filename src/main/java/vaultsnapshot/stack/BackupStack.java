@@ -108,13 +108,13 @@ public record BackupStack(
   public void requireFunction() throws ExplainedException {
     if (parameters.containsKey("BucketName")) {
       throw new ExplainedException(
-          "The stack %s has an early template, which this command can't read. Don't deploy into it. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
+          "The stack %s uses a template from an early release, which this CLI can't read. Don't update it in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
               .formatted(name));
     }
     // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.
     if (state.equals("ROLLBACK_COMPLETE") || state.equals("ROLLBACK_FAILED")) {
       throw new ExplainedException(
-          "The creation of the stack %1$s has failed (%2$s), and CloudFormation can't update such a stack. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. If the events name 'MemorySize', your account allows less memory for a function, as new ones can: set MemoryMegabytes=512. Then delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
+          "The stack %1$s failed to create (%2$s), so CloudFormation can't update it. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. If the events mention 'MemorySize', your account has a reduced Lambda memory quota, as new accounts can: set MemoryMegabytes=512. Then delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
               .formatted(name, state, account.cliOptions()));
     }
     if (function().isEmpty()) {

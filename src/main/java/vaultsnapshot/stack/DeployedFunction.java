@@ -49,7 +49,7 @@ record DeployedFunction(AwsAccount account, String name, Consumer<String> notes)
     }
 
     String errorMessage() {
-      return Json.text(json(), "errorMessage").orElse("Its answer gives no reason.");
+      return Json.text(json(), "errorMessage").orElse("The function returned no error message.");
     }
   }
 
@@ -69,7 +69,7 @@ record DeployedFunction(AwsAccount account, String name, Consumer<String> notes)
       }
       if (first) {
         notes.accept(
-            "Lambda is waking up the function. Waiting for up to %d minutes."
+            "Lambda is reactivating the function. Waiting for up to %d minutes."
                 .formatted(MAX_WAKE_UP.toMinutes()));
       }
       Thread.sleep(RETRY_PAUSE);

@@ -53,7 +53,7 @@ record LoginSecret(AwsAccount account, String id) {
     if (pem.length() > MAX_CA_LENGTH) {
       throw new InvalidInputException(
           "Settings",
-          "Your %d CAs are too large for a secret. Set VAULT_CACERT to a file with only the cluster's CA"
+          "Your %d CA certificates don't fit in an AWS secret. Set VAULT_CACERT to a file with only the cluster's CA"
               .formatted(vault.caCertificates().size()));
     }
     return Optional.of(pem).filter(text -> !text.isEmpty());
@@ -95,7 +95,7 @@ record LoginSecret(AwsAccount account, String id) {
     CreateSecretRequest.Builder request =
         CreateSecretRequest.builder()
             .name(id)
-            .description("The login for backups of the Vault cluster " + cluster)
+            .description("Credentials for backing up the Vault cluster " + cluster)
             .secretString(content.value());
     if (!tags.isEmpty()) {
       // A policy that requires tags checks this request, so tagging afterwards is too late.

@@ -23,7 +23,10 @@ record ParameterCheck(BackupStack stack) {
       wanted = config.parameters();
     } catch (InvalidInputException unreadable) {
       return List.of(
-          new Finding(Result.NOTE, "parameters", "Not compared. " + unreadable.getMessage()));
+          new Finding(
+              Result.NOTE,
+              "parameters",
+              "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage()));
     }
     List<Finding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
@@ -37,7 +40,7 @@ record ParameterCheck(BackupStack stack) {
           wanted.containsKey(name)
               ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy, or correct the file."
                   .formatted(deployed, config.file(), value)
-              : "The stack has \"%s\", but %s doesn't set it. SAM keeps the value of a removed line. Add '%s=\"%s\"' for the default, or the stack's value, and run sam deploy."
+              : "The stack has \"%s\", but %s doesn't set it. SAM keeps the deployed value when you remove a parameter. Add '%s=\"%s\"' to use the default, or add the deployed value, then run sam deploy."
                   .formatted(deployed, config.file(), name, value);
       findings.add(new Finding(Result.WARNING, name, text));
     }
@@ -51,7 +54,7 @@ record ParameterCheck(BackupStack stack) {
           new Finding(
               Result.NOTE,
               "schedule",
-              "Schedule is none, so a schedule of your own must start the backups."));
+              "Schedule is none, so you must trigger backups with your own scheduler."));
     }
     Schedule schedule = new Schedule(stack.parameter("Schedule"));
     Optional<Duration> interval = schedule.longestInterval();
@@ -60,7 +63,7 @@ record ParameterCheck(BackupStack stack) {
           new Finding(
               Result.NOTE,
               "schedule",
-              "This command can't calculate the times of %s. Make sure that they are at most MaxAgeHours apart."
+              "Can't calculate when %s runs. Make sure that backups are at most MaxAgeHours apart."
                   .formatted(schedule.expression())));
     }
     if (interval.get().compareTo(stack.maxAge()) <= 0) {
@@ -71,7 +74,7 @@ record ParameterCheck(BackupStack stack) {
         new Finding(
             Result.WARNING,
             "schedule",
-            "With %s, backups are up to %d hours apart, but MaxAgeHours is %s. So TooOldAlarm fires although backups work. Set MaxAgeHours=%d, or back up more often."
+            "With %s, backups are up to %d hours apart, but MaxAgeHours is %s, so TooOldAlarm will fire even when backups succeed. Set MaxAgeHours=%d, or back up more often."
                 .formatted(
                     schedule.expression(), hours, stack.parameter("MaxAgeHours"), hours + 2)));
   }

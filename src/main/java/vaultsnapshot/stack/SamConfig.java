@@ -52,12 +52,12 @@ public final class SamConfig {
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new InvalidInputException(
           name,
-          "can't be read. Run this command in the folder with template.yaml and samconfig.toml.");
+          "can't be read. Run this command in the directory that contains template.yaml and samconfig.toml.");
     }
     String text =
         Files.size(file) > MAX_BYTES ? "\0" : TextDecoder.decode(Files.readAllBytes(file));
     if (text.contains("\0") || text.contains("\uFFFD")) {
-      throw new InvalidInputException(name, "must be a text in UTF-8, of at most 1 MB.");
+      throw new InvalidInputException(name, "must be a UTF-8 text file of at most 1 MB.");
     }
     return new SamConfig(file, new Toml(name, text), DEFAULT);
   }

@@ -42,14 +42,17 @@ record SamConfigCheck(SamConfig config) {
               new Finding(
                   Result.NOTE,
                   "s3_prefix",
-                  "This stack shares its package with [%s], so 'sam delete' of either removes the other's. Give each its own s3_prefix in %s, and deploy both."
+                  "This stack shares its deployment package with [%s], so running 'sam delete' on either stack deletes the package for both. Give each its own s3_prefix in %s, and deploy both."
                       .formatted(other.environment(), config.file())));
         }
       }
       return Optional.empty();
     } catch (InvalidInputException unreadable) {
       return Optional.of(
-          new Finding(Result.NOTE, "s3_prefix", "Not compared. " + unreadable.getMessage()));
+          new Finding(
+              Result.NOTE,
+              "s3_prefix",
+              "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage()));
     }
   }
 

@@ -57,7 +57,8 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         && !config.isUsed()) {
       if (!hasTopic) {
         throw new InvalidInputException(
-            "--email", "is missing. Without an address, you get no alarm when backups stop.");
+            "--email",
+            "is missing. Without an email address, you won't be alerted when backups stop.");
       }
       wanted.put("AlarmEmail", "\"\"");
     }
@@ -75,12 +76,12 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       if (stored.filter(found -> !(found.login() instanceof Login.AppRole)).isPresent()) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),
-            "has a login of another method than AppRole, which setup doesn't manage. Nothing was changed. To test that login, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
+            "uses an auth method other than AppRole, which setup doesn't manage. Nothing was changed. To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
       }
       if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),
-            "has no valid login for the AppRole %s of this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are right, follow \"Replace the login\" in docs/setup/login.md. This keeps the secret, and needs no deployment."
+            "has no valid credentials for the AppRole %s on this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Replace the login\" in docs/setup/login.md, which updates the existing secret without a redeploy."
                 .formatted(request.role()));
       }
       wanted.put(SamConfig.SECRET, secret.get());
@@ -107,7 +108,8 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
         && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling("")))) {
       throw new InvalidInputException(
-          file.toString(), "can't be replaced. Check its permissions, and those of its folder.");
+          file.toString(),
+          "can't be updated. Check the permissions of the file and its directory.");
     }
     return plan;
   }
@@ -117,7 +119,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     if (addresses.contains("http://") || addresses.length() > MAX_ADDRESSES_LENGTH) {
       throw new InvalidInputException(
           "Settings",
-          "The function needs https addresses in VAULT_ADDR, of at most 1,000 characters together");
+          "The function needs https addresses in VAULT_ADDR, at most 1,000 characters in total");
     }
     return addresses;
   }
@@ -197,7 +199,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     } catch (IOException failure) {
       throw new ExplainedException(
           Failures.sentence(failure)
-              + " The setup isn't complete. You can run the command again: it keeps what it has created.",
+              + " The setup isn't complete. You can safely run the command again: it reuses what it already created.",
           failure);
     }
   }
@@ -243,7 +245,9 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       throw new ExplainedException(failed.reason());
     } else if (!capabilities.contains("read")) {
       throw new ExplainedException(
-          "The new login may not read snapshots. It has the capabilities " + capabilities + ".");
+          "The new Vault credentials aren't allowed to read snapshots. Their token has the capabilities "
+              + capabilities
+              + ".");
     }
   }
 }

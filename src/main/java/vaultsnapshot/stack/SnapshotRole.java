@@ -65,14 +65,14 @@ record SnapshotRole(VaultSession admin, String name) {
     if (policy.isEmpty()) {
       missing.add(Part.POLICY);
     } else if (!rules(policy.get()).equals(rules(POLICY))) {
-      throw conflict("The policy " + name, "has other rules");
+      throw conflict("The policy " + name, "has different rules");
     }
     Optional<JsonObject> mount =
         data().read("sys/auth").flatMap(all -> Json.object(all, MOUNT + "/"));
     if (mount.isPresent() && !Json.text(mount.get(), "type").equals(Optional.of(MOUNT))) {
       throw new InvalidInputException(
           "auth/approle/",
-          "is another kind of login method. Nothing was changed. Follow docs/setup/manual-setup.md with another path.");
+          "is a different type of auth method. Nothing was changed. To mount AppRole at another path, follow docs/setup/manual-setup.md.");
     }
     Optional<JsonObject> role = mount.isEmpty() ? Optional.empty() : data().read(rolePath());
     if (mount.isEmpty()) {
@@ -83,7 +83,7 @@ record SnapshotRole(VaultSession admin, String name) {
     } else if (!differences(role.get()).isEmpty()) {
       throw conflict(
           "The AppRole " + name,
-          "has other values for " + String.join(", ", differences(role.get())));
+          "has different values for " + String.join(", ", differences(role.get())));
     }
     return missing;
   }

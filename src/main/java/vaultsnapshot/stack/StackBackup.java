@@ -47,7 +47,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
       throw new ExplainedException("The backup failed. " + answer.errorMessage());
     }
     try {
-      return Receipt.fromJson("The function's answer", answer.text());
+      return Receipt.fromJson("The function's response", answer.text());
     } catch (InvalidInputException unreadable) {
       throw new ExplainedException(unreadable.getMessage(), unreadable);
     }

@@ -48,7 +48,7 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
       return new Finding(
           denied ? Result.NOTE : Result.WARNING,
           check,
-          "It is unknown whether %s. %s"
+          "Couldn't check whether %s. %s"
               .formatted(question, failure.getMessage().replaceAll(REQUEST_ID, "")));
     }
   }
@@ -107,7 +107,8 @@ public record StackCheck(BackupStack stack, Optional<SamConfig> config, boolean 
               "function",
               Json.text(answer, "errorMessage")
                   .map(error -> error + " (the stack's log group has the details)")
-                  .orElse("Its answer has no checks. Deploy the stack again.")));
+                  .orElse(
+                      "The function's response contains no check results. Deploy the stack again.")));
     }
     return checks.stream()
         .map(check ->

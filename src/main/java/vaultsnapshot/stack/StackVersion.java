@@ -45,9 +45,10 @@ public record StackVersion(Optional<String> number) {
     }
     String remedy =
         order < 0
-            ? "To upgrade the stack, run 'sam build' and 'sam deploy', as docs/operate/upgrade.md says."
-            : "Get the stack's version of the command, because this one can miss what is new.";
+            ? "To upgrade the stack, run 'sam build' and 'sam deploy', as described in docs/operate/upgrade.md."
+            : "Upgrade the CLI to the stack's version, because an older CLI may not recognize newer features.";
     return Optional.of(
-        "The stack has version %s, and this command has %s. %s".formatted(stack, command, remedy));
+        "The stack has version %s, but the CLI has version %s. %s"
+            .formatted(stack, command, remedy));
   }
 }

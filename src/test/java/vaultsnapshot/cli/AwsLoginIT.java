@@ -173,7 +173,7 @@ final class AwsLoginIT {
   void misspelledProfileIsNamed() throws Exception {
     assertThat(run("AWS_PROFILE=onne", "list", ""))
         .contains(
-            "The AWS profile 'onne' of AWS_PROFILE doesn't exist. Your profiles are: admin, one, ",
+            "The AWS profile 'onne' from AWS_PROFILE doesn't exist. Your profiles are: admin, one, ",
             "exit 2");
     assertThat(signatures).isEmpty();
   }
@@ -225,10 +225,10 @@ final class AwsLoginIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "AWS_PROFILE=sso | list | profile 'sso' gives no | run: aws sso login --profile sso",
-        "'' | status --profile role-after-sso | profile 'role-after-sso' gives no | run: aws sso login --profile sso",
-        "AWS_PROFILE=process | status | The vault is locked | credential_process of 'process'",
-        "'' | list --profile process | The vault is locked | credential_process of 'process'",
+        "AWS_PROFILE=sso | list | profile 'sso' failed to provide | run: aws sso login --profile sso",
+        "'' | status --profile role-after-sso | profile 'role-after-sso' failed to provide | run: aws sso login --profile sso",
+        "AWS_PROFILE=process | status | The vault is locked | credential_process tool of the profile 'process'",
+        "'' | list --profile process | The vault is locked | credential_process tool of the profile 'process'",
         "'' | list --profile only-region | has no credentials | aws configure --profile only-region"
       })
   void failedLoginIsNamedAndNothingElseIsTried(
@@ -247,7 +247,7 @@ final class AwsLoginIT {
   @Test
   void refusedRoleIsNamed() throws Exception {
     assertThat(run(onHostWithRole() + "AWS_PROFILE=refused-role", "list --region eu-west-1", ""))
-        .contains("'refused-role' gives no credentials: AccessDenied", "exit 3");
+        .contains("'refused-role' failed to provide credentials: AccessDenied", "exit 3");
     assertThat(signatures).singleElement().asString().matches("ONE .* sts");
   }
 

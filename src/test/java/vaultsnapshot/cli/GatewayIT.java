@@ -175,7 +175,7 @@ final class GatewayIT {
   void addressThatEndsWithV1IsNamed() {
     variables.put("VAULT_ADDR", GATEWAY.address("/vault/v1").toString());
     assertThat(new CommandRunner(variables).run("diff", snapshot()).err())
-        .contains("Vault got the request at a wrong path");
+        .contains("Vault received the request at the wrong path");
   }
 
   @Test

@@ -92,15 +92,16 @@ final class AlarmDeliveryIT {
     confirm(cli, false);
     assertThat(run("check", 0))
         .containsPattern("note +unsubscribe link .*Protect the subscription")
-        .doesNotContain("All is well");
+        .doesNotContain("No problems found");
     run("status", 0);
   }
 
   @Test
   void endedSubscriptionIsUnhealthy() {
     SNS.unsubscribe(request -> request.subscriptionArn(subscription));
-    assertThat(run("status", 1)).contains("  no mail", EMAIL + " gets no alarms", "sns subscribe");
-    assertThat(run("check", 1)).containsOnlyOnce(EMAIL + " gets no alarms");
+    assertThat(run("status", 1))
+        .contains("  no mail", EMAIL + " doesn't receive alerts", "sns subscribe");
+    assertThat(run("check", 1)).containsOnlyOnce(EMAIL + " doesn't receive alerts");
   }
 
   /** LocalStack's history has no actions. */
@@ -132,7 +133,7 @@ final class AlarmDeliveryIT {
         "ListAlarmMuteRules",
         CloudWatchAnswer.of(
             Map.of("AlarmMuteRuleSummaries", List.of(Map.of("AlarmMuteRuleArn", rule)))));
-    assertThat(run("status", 1)).contains(rule + " stops the mails of TooOldAlarm.");
+    assertThat(run("status", 1)).contains(rule + " suppresses alerts from TooOldAlarm.");
   }
 
   @Test
@@ -157,7 +158,7 @@ final class AlarmDeliveryIT {
           .contains(missing);
       String check = StatusIT.output(limited.run("check --cluster " + STACK.name), 0);
       assertThat(missing).allSatisfy(action -> assertThat(check).containsOnlyOnce(action));
-      assertThat(check).doesNotContain("All is well");
+      assertThat(check).doesNotContain("No problems found");
     }
   }
 
@@ -171,7 +172,7 @@ final class AlarmDeliveryIT {
     try (GuardedCommands user = StatusIT.commands(new Policies(statements, List.of()))) {
       confirm(user, true);
       assertThat(StatusIT.output(user.run("check --cluster " + STACK.name), 0))
-          .contains("All is well.");
+          .contains("No problems found.");
       assertThat(user.guard.refused()).isEmpty();
       assertThat(user.guard.used()).containsAll(added.allowedActions());
     }

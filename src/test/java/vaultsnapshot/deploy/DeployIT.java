@@ -109,21 +109,22 @@ final class DeployIT {
   @Test
   void checkFailsUntilTheMailIsConfirmed() {
     assertThat(firstRun.checkBeforeTheMail())
-        .containsPattern("minutes.\\s+failed +alarm mail +you@example.com gets no alarms yet")
+        .containsPattern("minutes.\\s+failed +alarm mail +you@example.com won't receive alerts")
         .contains("exit 1");
   }
 
   @Test
   void checkSaysThatTheFirstAuditIsMissing() {
     assertThat(firstRun.checkAfterTheMail())
-        .contains("has confirmed its subscription", "note: No audit has finished yet", "exit 0")
-        .doesNotContain("All is well.");
+        .contains(
+            "has confirmed its subscription", "note: No backup audit has finished yet", "exit 0")
+        .doesNotContain("No problems found.");
   }
 
   @Test
   void readmeEndsWithAHealthyCluster() {
     assertThat(firstRun.backup()).contains("-by-hand.snap", "The audit passed.", "exit 0");
-    assertThat(firstRun.checkAfterTheBackup()).contains("All is well.", "exit 0");
+    assertThat(firstRun.checkAfterTheBackup()).contains("No problems found.", "exit 0");
     assertThat(firstRun.checkAfterTheBackup().lines()).hasSizeLessThan(16);
     assertThat(firstRun.status())
         .containsPattern(
@@ -390,10 +391,7 @@ final class DeployIT {
     void checkNamesTheProblemsOfProduction() throws Exception {
       assertThat(run("./vault-snapshot check"))
           .contains(problemsOfProduction())
-          .contains(
-              "failed: The schedule is switched off",
-              "SAM keeps the value of a removed line",
-              "exit 1");
+          .contains("failed: The schedule is disabled", "SAM keeps the deployed value", "exit 1");
     }
 
     @Test
@@ -415,8 +413,8 @@ final class DeployIT {
 
     private List<String> problemsOfProduction() {
       return List.of(
-          "The schedule is switched off",
-          "FailedEventsAlarm is on",
+          "The schedule is disabled",
+          "FailedEventsAlarm is firing",
           damaged + ": The snapshot is damaged");
     }
 

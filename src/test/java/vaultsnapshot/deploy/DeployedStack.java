@@ -121,7 +121,7 @@ final class DeployedStack implements AutoCloseable {
             screen ->
                 screen.endsWith("hidden): ")
                     ? cluster.keys().rootToken()
-                    : screen.endsWith("Set this up? ") ? "y" : "");
+                    : screen.endsWith("Apply these changes? ") ? "y" : "");
   }
 
   void writeSecret(String name, String value) throws IOException, InterruptedException {

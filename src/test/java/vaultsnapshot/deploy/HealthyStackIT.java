@@ -72,7 +72,7 @@ final class HealthyStackIT {
 
   @Test
   void checkSaysThatAllIsWell() {
-    assertThat(check(0)).contains("All is well.");
+    assertThat(check(0)).contains("No problems found.");
   }
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ final class HealthyStackIT {
       assertThat(output(limited.run("status"), 1)).contains("  unknown", action);
       assertThat(output(limited.run("check --cluster " + STACK.name), 0))
           .containsPattern("note: .*" + action)
-          .doesNotContain("All is well");
+          .doesNotContain("No problems found");
     }
   }
 
@@ -108,7 +108,7 @@ final class HealthyStackIT {
   void firingAlarmFailsTheCheck() {
     toChange().fire("FailedEventsAlarm");
 
-    assertThat(check(1)).contains("failed: FailedEventsAlarm is on. Do this.");
+    assertThat(check(1)).contains("failed: FailedEventsAlarm is firing. Do this.");
   }
 
   @Test
@@ -117,7 +117,7 @@ final class HealthyStackIT {
         .cloudWatch
         .disableAlarmActions(request -> request.alarmNames(STACK.physicalId("TooOldAlarm")));
 
-    assertThat(check(0)).contains("note: TooOldAlarm sends no mail");
+    assertThat(check(0)).contains("note: TooOldAlarm sends no alerts");
   }
 
   @Test
@@ -140,7 +140,7 @@ final class HealthyStackIT {
   void auditThatIsSwitchedOffIsUnhealthy() {
     toChange().events.disableRule(request -> request.name(STACK.physicalId("AuditFunctionAudit")));
 
-    assertThat(output(cli.run("status"), 1)).contains("The audit's schedule is switched off");
+    assertThat(output(cli.run("status"), 1)).contains("The audit's schedule is disabled");
   }
 
   @Test
@@ -154,7 +154,7 @@ final class HealthyStackIT {
   void scheduleWithoutATargetFailsTheCheck() {
     removeTarget();
 
-    assertThat(check(1)).contains("failed: The schedule starts nothing");
+    assertThat(check(1)).contains("failed: The schedule has no target");
   }
 
   @Test

@@ -65,7 +65,7 @@ final class StackBackupIT {
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err())
-        .containsOnlyOnce("Lambda is waking up the function")
+        .containsOnlyOnce("Lambda is reactivating the function")
         .contains("InvalidSubnetIDException", "The function didn't start")
         .doesNotContain("may still be running");
     assertThat(cli.invocations()).isEqualTo(3);

@@ -36,7 +36,7 @@ final class StackVersionIT {
     Result status = cli.run("status --cluster " + FIRST_VERSION.name);
 
     assertThat(output(status, 0)).containsPattern("VERSION\n.* 0\\.1\\.0\n");
-    assertThat(status.err()).contains("this command has " + Version.NUMBER, UPGRADE);
+    assertThat(status.err()).contains("the CLI has version " + Version.NUMBER, UPGRADE);
     assertThat(output(cli.run("status --json --cluster " + FIRST_VERSION.name), 0))
         .contains("\"version\": \"0.1.0\"");
     assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
@@ -101,7 +101,7 @@ final class StackVersionIT {
       commands.answerInvocations(FakeVault.json(200, answer.toString()));
 
       assertThat(output(commands.run("check --cluster " + stack.name), 0))
-          .contains(Version.NUMBER, "All is well.");
+          .contains(Version.NUMBER, "No problems found.");
       assertThat(output(commands.run("check --json --cluster " + stack.name), 0))
           .contains("\"version\": \"" + Version.NUMBER);
     }

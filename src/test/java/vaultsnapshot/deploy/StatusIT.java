@@ -70,9 +70,9 @@ final class StatusIT {
       assertThat(output(cli.run("status"), 1)).contains("There is no backup yet");
       assertThat(output(cli.run(check), 0))
           .contains("note: There is no backup yet")
-          .doesNotContain("All is well");
+          .doesNotContain("No problems found");
       cli.later = Duration.ofHours(4);
-      assertThat(output(cli.run(check), 1)).contains("failed: The bucket has no snapshot");
+      assertThat(output(cli.run(check), 1)).contains("failed: The bucket has no usable snapshot");
       LocalAws.shared()
           .s3()
           .putObject(

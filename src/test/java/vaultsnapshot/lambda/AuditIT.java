@@ -113,7 +113,7 @@ final class AuditIT {
     }
 
     assertThat(auditor.answer("{}").getAsJsonArray("problems").toString())
-        .contains("Something deleted the whole folder");
+        .contains("Everything under the cluster's S3 prefix was deleted");
     assertThat(auditor.metrics().get("NewAuditProblems").getAsInt()).isPositive();
 
     follow("Bring back", "production/20261122", keys.getFirst().replaceFirst("-.*", ""));

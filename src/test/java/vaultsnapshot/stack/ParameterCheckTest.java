@@ -64,7 +64,8 @@ final class ParameterCheckTest {
                         .formatted(SECRET)));
     assertThat(findings).extracting(Finding::check).containsExactly("MaxAgeHours", "Schedule");
     assertThat(findings.getFirst().text()).contains("has \"26\"", "has \"3\"");
-    assertThat(findings.getLast().text()).contains("removed line", "'Schedule=\"rate(1 hour)\"'");
+    assertThat(findings.getLast().text())
+        .contains("when you remove a parameter", "'Schedule=\"rate(1 hour)\"'");
   }
 
   @Test

@@ -45,7 +45,7 @@ final class StackCheckTest {
     "a@example.com, PendingConfirmation, FAILED, --authenticate-on-unsubscribe true --topic-arn topic",
     "a@example.com, Deleted, FAILED, aws sns subscribe --profile ops --region eu-west-1 --protocol",
     "'', arn:1, PASSED, has a confirmed subscription",
-    "'', PendingConfirmation, FAILED, reach nobody"
+    "'', PendingConfirmation, FAILED, No one receives alerts"
   })
   void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
     Finding finding =

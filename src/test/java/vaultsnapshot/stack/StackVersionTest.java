@@ -22,7 +22,7 @@ final class StackVersionTest {
     "0.1.0, 0.2.0, sam deploy",
     "0.9.0, 0.10.0, sam deploy",
     "1.0.0-rc1, 1.0.0, sam deploy",
-    "0.10.0, 0.9.0, Get the stack's version"
+    "0.10.0, 0.9.0, Upgrade the CLI to the stack's version"
   })
   void adviceSaysWhichSideToUpgrade(String stack, String command, String remedy) {
     assertThat(StackVersion.advice(stack, command).orElseThrow()).contains(stack, command, remedy);

@@ -18,13 +18,13 @@ import vaultsnapshot.stack.StackBackup;
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
-    header = "Let the deployed function take a backup now.",
+    header = "Invoke the backup function now.",
     footer = {
       "  vault-snapshot backup",
       "  vault-snapshot backup --cluster production --label before-upgrade"
     },
     description =
-        "The command waits for the result. On a new stack, it then runs the first audit, so that the alarms end.")
+        "Waits for the backup to finish. On a new stack, also runs the first backup audit so that the initial alarms clear.")
 public final class BackupCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -62,17 +62,17 @@ public final class BackupCommand implements Callable<Integer> {
 
   /** The exit code stays 0, or a script would repeat a backup that has succeeded. */
   private void audit(StackBackup backup) {
-    context.note("The stack is new. Running the age check and the audit.");
+    context.note("The stack is new. Running the snapshot age check and the first backup audit.");
     try {
       List<String> problems = backup.audit();
       problems.forEach(problem -> context.note("The audit found: " + problem));
       if (problems.isEmpty()) {
         context.note(
-            "The audit passed. If alarms of the new stack are on, they end within an hour.");
+            "The audit passed. Any initial alarms on the new stack will clear within an hour.");
       }
     } catch (ExplainedException failure) {
       context.note(
-          "Warning: The backup is stored, but alarms can stay on until the daily audit. "
+          "Warning: The backup is stored, but alarms may keep firing until the daily backup audit runs. "
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

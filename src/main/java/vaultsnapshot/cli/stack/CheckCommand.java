@@ -32,7 +32,7 @@ import vaultsnapshot.stack.status.Problem;
     header = "Test whether a deployed stack can back up and send alarms.",
     footer = {"  vault-snapshot check", "  vault-snapshot check --cluster staging --json"},
     description =
-        "The exit code is 1 after a failed check or a warning, and if backups are off, overdue or failing. A note doesn't change it.")
+        "Exits with code 1 if a check fails or warns, or if backups are disabled, overdue or failing. Notes don't affect the exit code.")
 public final class CheckCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -98,7 +98,7 @@ public final class CheckCommand implements Callable<Integer> {
     if (!passed) {
       context.printFailure("Fix the problems above, and run this command again.");
     } else {
-      context.print(hasNotes ? "No check failed, but read the notes above." : "All is well.");
+      context.print(hasNotes ? "No check failed, but read the notes above." : "No problems found.");
     }
   }
 

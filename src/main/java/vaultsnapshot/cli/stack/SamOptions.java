@@ -16,7 +16,7 @@ final class SamOptions {
   @Option(
       names = "--config-env",
       paramLabel = "NAME",
-      description = "Use these tables of samconfig.toml.")
+      description = "Use this samconfig.toml environment.")
   Optional<String> environment = Optional.empty();
 
   @Option(

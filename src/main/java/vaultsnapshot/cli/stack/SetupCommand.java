@@ -35,13 +35,13 @@ import vaultsnapshot.stack.SetupRequest;
 @Command(
     name = "setup",
     mixinStandardHelpOptions = true,
-    header = "Create the function's login, and fill in samconfig.toml.",
+    header = "Create the function's Vault credentials and fill in samconfig.toml.",
     footer = {
       "  vault-snapshot setup --cluster-name production --email ops@example.com",
       "  vault-snapshot setup --cluster-name staging --config-env staging --dry-run"
     },
     description =
-        "Asks before it writes, and replaces no policy, role or secret. You need VAULT_ADDR, an administrator's token and AWS credentials. See docs/setup/install.md.")
+        "Prompts before making changes, and never replaces an existing policy, role or secret. Requires VAULT_ADDR, a Vault admin token and AWS credentials. See docs/setup/install.md.")
 public final class SetupCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -49,10 +49,13 @@ public final class SetupCommand implements Callable<Integer> {
       names = "--cluster-name",
       paramLabel = "NAME",
       required = true,
-      description = "Store the snapshots in a folder of this name.")
+      description = "Store the snapshots under this S3 prefix.")
   private String cluster = "";
 
-  @Option(names = "--email", paramLabel = "ADDRESS", description = "Send alarms to this address.")
+  @Option(
+      names = "--email",
+      paramLabel = "ADDRESS",
+      description = "Send alerts to this email address.")
   private Optional<String> email = Optional.empty();
 
   @Option(
@@ -64,7 +67,7 @@ public final class SetupCommand implements Callable<Integer> {
   @Option(
       names = "--security-groups",
       paramLabel = "IDS",
-      description = "Use these security groups in the subnets.")
+      description = "Attach these security groups to the function.")
   private Optional<String> groups = Optional.empty();
 
   @Option(
@@ -73,7 +76,7 @@ public final class SetupCommand implements Callable<Integer> {
       description = "Name the AppRole and its policy (default: snapshot).")
   private String role = "snapshot";
 
-  @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+  @Option(names = "--dry-run", description = "Show the plan without changing anything.")
   private boolean dryRun;
 
   @Mixin private final YesOption yes = new YesOption();
@@ -101,7 +104,7 @@ public final class SetupCommand implements Callable<Integer> {
       if (!dryRun
           && !plan.nodes().isEmpty()
           && context.confirms(
-              "Add the nodes' addresses? Say no if Lambda can reach only a load balancer.")) {
+              "Add the node addresses to VaultAddr? Answer no if Lambda can only reach a load balancer.")) {
         plan = plan.withNodes();
       }
       plan = askAboutHeaders(plan, settings.headers());
@@ -111,12 +114,12 @@ public final class SetupCommand implements Callable<Integer> {
       } else if (dryRun) {
         context.print(CommandContext.DRY_RUN);
         return ExitCode.SUCCESS;
-      } else if (yes.confirms(context, "Set this up?")) {
+      } else if (yes.confirms(context, "Apply these changes?")) {
         String arn = setup.write(plan);
         context.print(
             (plan.missing().contains(Part.SECRET)
-                    ? "The new login works. It is in "
-                    : "Done. The login is in ")
+                    ? "The new Vault credentials work. They are stored in "
+                    : "Done. The Vault credentials are stored in ")
                 + arn);
       } else {
         context.print("Nothing was changed.");
@@ -139,17 +142,19 @@ public final class SetupCommand implements Callable<Integer> {
       return plan;
     }
     if (plan.missing().contains(Part.SECRET)) {
-      context.print("You send these headers: " + String.join(", ", headers.byName().keySet()));
+      context.print(
+          "Your Vault requests include these headers: "
+              + String.join(", ", headers.byName().keySet()));
       if (dryRun) {
         context.print("Without --dry-run, the command asks whether to copy them into the secret.");
         return plan;
       } else if (context.confirms(
-          "Copy them into the secret? Say no if they have a personal token: backups stop when it expires.")) {
+          "Copy them into the secret? Answer no if they contain a personal token, because backups stop when it expires.")) {
         return plan.withHeaders();
       }
     }
     context.note(
-        "Warning: The function won't send your headers. If it must pass the gateway too, add the key 'headers' to its secret. See docs/setup/gateway.md.");
+        "Warning: The function won't send your headers. If it also connects through the gateway, add the key 'headers' to its AWS secret. See docs/setup/gateway.md.");
     return plan;
   }
 
@@ -167,25 +172,25 @@ public final class SetupCommand implements Callable<Integer> {
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
           "--cluster-name",
-          "needs up to 63 letters, digits, dots, dashes and underscores, and a letter or digit first. It must not be a token");
+          "must be 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. It must not look like a token");
     }
     if (!role.matches("(?!root$|default$)[a-z0-9]([a-z0-9_-]{0,62}[a-z0-9])?")) {
       problems.add(
           "--role-name",
-          "needs lower-case letters, digits and dashes, and can't be root or default");
+          "must consist of lowercase letters, digits and dashes, and can't be root or default");
     }
     if (!sam.environment.orElse("default").matches("(?!version$)[\\w-]{1,63}")) {
-      problems.add("--config-env", "needs letters, digits and dashes");
+      problems.add("--config-env", "must consist of letters, digits and dashes");
     }
     if (!email.orElse("a@b").matches("\\w[\\w.+'%=&/-]*@[\\w.-]+")) {
-      problems.add("--email", "needs one address, such as you@example.com");
+      problems.add("--email", "must be a single email address, such as you@example.com");
     }
     if (subnets.isPresent() != groups.isPresent()
         || !subnets.orElse("subnet-0").matches("subnet-[0-9a-f]+(,subnet-[0-9a-f]+)*+")
         || !groups.orElse("sg-0").matches("sg-[0-9a-f]+(,sg-[0-9a-f]+)*+")) {
       problems.add(
           "--subnets and --security-groups",
-          "need each other, and IDs such as subnet-0a1b,subnet-2c3d and sg-4e5f");
+          "must be used together, with IDs such as subnet-0a1b,subnet-2c3d and sg-4e5f");
     }
     problems.throwIfAny("Arguments");
     Map<String, String> parameters = new LinkedHashMap<>();
@@ -203,14 +208,14 @@ public final class SetupCommand implements Callable<Integer> {
           plan.missing().contains(part) ? "create" : "keep",
           switch (part) {
             case POLICY -> "the policy " + role + ", which may only read snapshots";
-            case LOGIN_METHOD -> "the login method approle/";
+            case LOGIN_METHOD -> "the auth method approle/";
             case ROLE -> "the AppRole " + role;
             case SECRET ->
                 "the AWS secret "
                     + plan.secretArn()
                         .orElse(
                             plan.stack()
-                                + " with a new login"
+                                + " with new credentials"
                                 + (vault.caCertificates().isEmpty() ? "" : ", your CA")
                                 + vault
                                     .tlsServerName()
@@ -256,7 +261,7 @@ public final class SetupCommand implements Callable<Integer> {
             case THIS_MACHINE ->
                 "is this machine, which Lambda can't reach. Correct VaultAddr in " + sam.file + ".";
             case ONLY_IPV6 ->
-                "has only IPv6, but the function has only IPv4. Correct VaultAddr in "
+                "is IPv6-only, but the function only supports IPv4. Correct VaultAddr in "
                     + sam.file
                     + ".";
           };
@@ -272,7 +277,7 @@ public final class SetupCommand implements Callable<Integer> {
                     .formatted(other.getKey(), other.getValue())));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
       context.note(
-          "Warning: The secret doesn't get your own client certificate. If Vault demands one, add client_cert and client_key to the secret.");
+          "Warning: Your client certificate isn't copied to the AWS secret. If Vault requires one, add client_cert and client_key to the secret.");
     }
   }
 }

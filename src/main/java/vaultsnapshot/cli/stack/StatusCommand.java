@@ -34,14 +34,14 @@ import vaultsnapshot.stack.status.StatusReader;
       "  vault-snapshot status --since 90d --cluster production"
     },
     description =
-        "The command only reads, and needs neither Vault nor keys. The exit code is 1 if a cluster isn't healthy, or if something about it is unknown. With --since, it is 1 if backups have a gap.")
+        "Read-only, and doesn't need Vault or unseal keys. Exits with code 1 if a cluster's backups are unhealthy or part of its status is unknown. With --since, exits with code 1 if backups have a gap.")
 public final class StatusCommand implements Callable<Integer> {
   private final CommandContext context;
 
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Show the history of each day since then: " + TimeConverter.FORMS)
+      description = "Show the daily history since this time: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -111,7 +111,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     if (!unknown.isEmpty()) {
       context.printFailure(
-          "The history of these clusters is unknown:\n" + StatusTexts.problems(unknown));
+          "Couldn't read the backup history of these clusters:\n" + StatusTexts.problems(unknown));
     }
     return noGaps;
   }

@@ -7,7 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   /** Such a cluster goes on working, so its snapshots can be the only sign. */
   private static final String SEAL_HINT =
-      "With auto-unseal, check that the cluster can use its seal, such as its KMS key or its transit server and token: each snapshot needs it at its end";
+      "With auto-unseal, check that the cluster can use its seal, such as its KMS key or its transit server and token. Vault needs the seal to finish each snapshot";
 
   private final String problem;
   private final boolean brokeOff;
@@ -53,7 +53,7 @@ public final class DamagedArchiveException extends ExplainedException {
   static DamagedArchiveException tooLong(long end) {
     DamagedArchiveException failure =
         new DamagedArchiveException(
-            "more bytes follow its end, such as a program's message. Its first %1$d bytes are a complete snapshot, and 'head -c %1$d' cuts off the rest"
+            "it has trailing data, such as output from another program. Its first %1$d bytes are a complete snapshot, which you can extract with 'head -c %1$d'"
                 .formatted(end));
     failure.completeBytes = end;
     return failure;
@@ -72,7 +72,7 @@ public final class DamagedArchiveException extends ExplainedException {
   /** Returns this failure for a fresh snapshot of a cluster, which says nothing about a backup. */
   public ExplainedException ofRunningCluster() {
     return new ExplainedException(
-        "The running cluster couldn't send a snapshot of its present data: %s. The stored snapshots aren't affected."
+        "The running cluster couldn't send a snapshot of its current data: %s. The stored snapshots aren't affected."
             .formatted(inDownload().problem),
         this);
   }

@@ -32,7 +32,7 @@ public record SnapshotMeta(
     return new SnapshotMeta(
         number(json, "Version"),
         Json.line(json, "ID")
-            .orElseThrow(() -> new DamagedArchiveException("ID in meta.json isn't a text")),
+            .orElseThrow(() -> new DamagedArchiveException("ID in meta.json isn't a string")),
         number(json, "Index"),
         number(json, "Term"),
         number(json, "Size"),
@@ -48,7 +48,7 @@ public record SnapshotMeta(
   private static long number(JsonObject json, String name) throws DamagedArchiveException {
     return Json.wholeNumber(json, name)
         .filter(number -> number >= 1)
-        .orElseThrow(() ->
-            new DamagedArchiveException(name + " in meta.json isn't a positive whole number"));
+        .orElseThrow(
+            () -> new DamagedArchiveException(name + " in meta.json isn't a positive integer"));
   }
 }

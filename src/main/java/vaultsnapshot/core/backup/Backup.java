@@ -113,7 +113,7 @@ public final class Backup {
     if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
       run.record(Run.Result.UNUSABLE);
       throw new ExplainedException(
-          "%s comes from %s, not from the cluster at %s (ID %s). So this cluster wasn't backed up. Give each cluster in the bucket its own CLUSTER_NAME, which is the stack's parameter ClusterName"
+          "%s comes from %s, not from the cluster at %s (ID %s), so this cluster wasn't backed up. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName)"
               .formatted(
                   existing.location(),
                   ObjectMetadata.describeCluster(existing),

@@ -71,7 +71,7 @@ record ReceiptWriter(Run run) {
   private ExplainedException deleted() {
     run.record(Run.Result.UNUSABLE);
     return new ExplainedException(
-        "Something else deleted %s during this run. An earlier run had stored it. To take a new backup, invoke the function again."
+        "%s was stored by an earlier run, but another process deleted it during this run. To take a new backup, invoke the function again."
             .formatted(run.name().key()));
   }
 
@@ -86,7 +86,7 @@ record ReceiptWriter(Run run) {
     } catch (DamagedArchiveException damaged) {
       run.record(Run.Result.UNUSABLE);
       throw new ExplainedException(
-          "%s: %s. An earlier run had stored this snapshot, and something else changed it. Delete the damaged snapshot, and invoke the function again"
+          "%s: %s. The snapshot was modified after an earlier run stored it. Delete the damaged snapshot, and invoke the function again"
               .formatted(run.name().key(), damaged.getMessage()),
           damaged);
     }

@@ -47,7 +47,7 @@ public final class Run {
     /** S3 may complete a commit although this run no longer waits for the answer. */
     UNCLEAR("The snapshot may be stored. To find out, run: vault-snapshot list."),
     COMMITTED(
-        "The snapshot is stored and complete, but has no receipt. The next audit says how to write one."),
+        "The snapshot is stored and complete, but has no receipt (its .json metadata file). The next backup audit will report how to create one."),
     WITH_RECEIPT("The snapshot and its receipt are stored."),
     /** The existing snapshot was deleted or damaged, or comes from another cluster. */
     UNUSABLE("This run stored nothing."),

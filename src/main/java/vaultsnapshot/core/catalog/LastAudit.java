@@ -51,7 +51,7 @@ public record LastAudit(
       return Optional.of(RecordJson.read(Json.object(text).orElseThrow(), LastAudit.class));
     } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw new ExplainedException(
-          "The audit's record %s is damaged. The next audit writes a new one.".formatted(key),
+          "The backup audit's record %s is damaged. The next audit will replace it.".formatted(key),
           unreadable);
     }
   }

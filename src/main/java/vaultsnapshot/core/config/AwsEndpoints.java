@@ -39,7 +39,7 @@ public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
     Optional<URI> address = text.flatMap(AwsEndpoints::parse);
     if (text.isPresent() && address.isEmpty()) {
       // The value could contain a password.
-      environment.problems().add(name, "isn't an address. Use one such as https://localhost:4566");
+      environment.problems().add(name, "isn't a valid URL. Use one such as https://localhost:4566");
     }
     return address;
   }

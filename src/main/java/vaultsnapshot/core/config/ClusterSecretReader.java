@@ -57,7 +57,7 @@ final class ClusterSecretReader {
     if (json.isEmpty()) {
       problems.add(
           "The AWS secret",
-          "isn't a JSON object, or has a key twice. Use for example {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells remove the quotes");
+          "isn't a JSON object, or has a duplicate key. Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
     }
     ClusterSecretReader reader = new ClusterSecretReader(naming, problems);
     json.ifPresent(object -> object.entrySet().forEach(reader::add));
@@ -85,7 +85,7 @@ final class ClusterSecretReader {
       return;
     }
     if (SecretKeyNames.isKnown(member.getKey()) && json.has(key) && !json.get(key).equals(value)) {
-      problems.add(show(member.getKey()), "is there twice, with different values. Remove one");
+      problems.add(show(member.getKey()), "is set twice, with different values. Remove one");
     }
     json.add(key, value);
     unused.put(key, member.getKey());
@@ -170,7 +170,9 @@ final class ClusterSecretReader {
     }
     for (String name : List.of("client_cert", "client_key")) {
       if (!has(name)) {
-        problems.add(naming.apply(name), "is missing. A client certificate needs both");
+        problems.add(
+            naming.apply(name),
+            "is missing. A client certificate requires both the certificate and its private key");
       }
     }
     return key.flatMap(pem -> Pem.privateKey(naming.apply("client_key"), new Secret(pem), problems))
@@ -206,7 +208,7 @@ final class ClusterSecretReader {
       case "token" ->
           new Login.Token(
               new Secret(
-                  text("token", HEADER_TEXT, "a token without blanks")
+                  text("token", HEADER_TEXT, "a token without spaces")
                       .orElseGet(() -> missing("token", method))));
       case "approle" ->
           new Login.AppRole(mount, required("role_id", method), text("secret_id").map(Secret::new));
@@ -217,7 +219,7 @@ final class ClusterSecretReader {
           new Login.Aws(
               mount,
               text("role"),
-              text("server_id", HEADER_TEXT, "a text without blanks"),
+              text("server_id", HEADER_TEXT, "a string without spaces"),
               text("sts_region", "[a-z]{2,3}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"));
       case "jwt" -> new Login.Jwt(mount, text("role"), new Secret(required("jwt", method)));
       default -> {
@@ -243,7 +245,7 @@ final class ClusterSecretReader {
 
   private String missing(String key, String method) {
     if (!has(key)) {
-      problems.add(naming.apply(key), "is missing. The login method " + method + " needs it");
+      problems.add(naming.apply(key), "is missing. The " + method + " auth method requires it");
     }
     return "";
   }
@@ -262,7 +264,7 @@ final class ClusterSecretReader {
     unused.remove(letters(key));
     Optional<String> text = Json.text(json, letters(key)).map(String::strip);
     if (has(key) && text.isEmpty()) {
-      problems.add(naming.apply(key), "must be a text");
+      problems.add(naming.apply(key), "must be a string");
     }
     return text;
   }

@@ -72,7 +72,7 @@ record EventParser(
             || AWS_SOURCE.matcher(source.get().strip()).matches())) {
       problems.add(
           "source",
-          "is '%s', which may not trigger this function. Remove the trigger that sends this event. %s"
+          "is '%s', which isn't allowed to trigger this function. Remove the trigger that sends this event. %s"
               .formatted(source.get(), advice));
       return false;
     }
@@ -84,7 +84,7 @@ record EventParser(
     JsonObject detail = object("detail", String.valueOf(event.get("detail")));
     for (String key : detailKeys) {
       if (event.has(key) && detail.has(key)) {
-        problems.add(key, "is there twice. Keep the one in detail");
+        problems.add(key, "is set twice. Keep only the value under \"detail\"");
       } else if (event.has(key)) {
         detail.add(key, event.get(key));
       }

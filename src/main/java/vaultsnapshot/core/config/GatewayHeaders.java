@@ -37,7 +37,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
     Optional<String> problem =
         json.isEmpty()
             ? Optional.of(
-                "isn't a JSON object, or has a name twice. Use for example {\"CF-Access-Client-Id\": \"...\"}")
+                "isn't a JSON object, or has a duplicate header. Use a value such as {\"CF-Access-Client-Id\": \"...\"}")
             : json.get().keySet().stream()
                 .flatMap(name -> findProblem(name, Json.text(json.get(), name)).stream())
                 .findFirst();
@@ -54,12 +54,13 @@ public record GatewayHeaders(Map<String, Secret> byName) {
 
   private static Optional<String> findProblem(String name, Optional<String> value) {
     if (!NAME.matcher(name).matches()) {
-      return Optional.of("has an invalid name of a header. Write it without blanks and colons");
+      return Optional.of("has an invalid header name. Names can't contain spaces or colons");
     } else if (RESERVED.matcher(name).matches()) {
       return Optional.of(
-          "has a header that only the client may set. Remove Host, Connection, Expect, Content-Length, Accept-Encoding, Transfer-Encoding, and those that begin with X-Vault-");
+          "has a reserved header. Remove Host, Connection, Expect, Content-Length, Accept-Encoding, Transfer-Encoding, and any header that starts with X-Vault-");
     } else if (value.filter(text -> VALUE.matcher(text.strip()).matches()).isEmpty()) {
-      return Optional.of("has an invalid value. Each must be one line of ASCII text, in quotes");
+      return Optional.of(
+          "has an invalid value. Each header value must be a quoted, single-line ASCII string");
     }
     return Optional.empty();
   }

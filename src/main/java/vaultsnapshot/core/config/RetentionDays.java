@@ -16,7 +16,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   private static final String VARIABLE = "RETENTION_DAYS";
 
   private static final String EXPECTED =
-      "the days for hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
+      "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
 
   /** Adds a problem if the variable is unset. */
   public static void require(Environment environment) {

@@ -55,7 +55,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     Duration remaining = Duration.between(Instant.now(), deadline);
     if (!remaining.isPositive()) {
       throw new ExplainedException(
-          "The AWS secret %s wasn't read, because the run's time was used up. The log shows how long each stage took."
+          "The AWS secret %s wasn't read, because the run timed out. The log shows how long each stage took."
               .formatted(secretId));
     }
     try {

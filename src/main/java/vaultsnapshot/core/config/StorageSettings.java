@@ -48,7 +48,7 @@ public record StorageSettings(
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static StorageSettings read(Environment environment) {
     StorageSettings settings = readWithOptionalCluster(environment);
-    environment.required(CLUSTER, "the cluster's folder in the bucket");
+    environment.required(CLUSTER, "the cluster's prefix in the bucket");
     return settings;
   }
 

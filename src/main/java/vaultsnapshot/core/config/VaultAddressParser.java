@@ -64,8 +64,8 @@ public final class VaultAddressParser {
    *     address ..." and doesn't contain the address
    */
   public static URI parse(String text) throws UnusableAddressException {
-    rejectIf(text.contains("@"), "has a user name or password in it");
-    rejectIf(!text.contains("://"), "lacks https:// at its start");
+    rejectIf(text.contains("@"), "contains a user name or password");
+    rejectIf(!text.contains("://"), "doesn't start with https://");
     URI uri = uri(text);
     rejectIf(uri.getRawQuery() != null || uri.getRawFragment() != null, "has a query or fragment");
     Matcher authority =
@@ -74,8 +74,8 @@ public final class VaultAddressParser {
     String path = uri.getRawPath().replaceFirst("/+$", "");
     rejectIf(
         !PATH.matcher(path).matches(),
-        "has an invalid path. Only names of letters, digits and . _ ~ - are allowed");
-    rejectIf(PATH_OF_VAULT.matcher(path).matches(), "ends with a path of Vault's web page or API");
+        "has an invalid path. Path segments may contain only letters, digits and . _ ~ -");
+    rejectIf(PATH_OF_VAULT.matcher(path).matches(), "ends with a Vault UI or API path");
     String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
     boolean http = scheme.equals("http");
     rejectIf(!http && !scheme.equals("https"), "is not https");

@@ -50,7 +50,7 @@ public final class VaultVariables {
         .text("BAO_ADDR")
         .filter(bao -> !addresses(bao).equals(addresses(vault)))
         .map(bao ->
-            "VAULT_ADDR and BAO_ADDR are different: %s and %s. Unset the one that you don't want to change."
+            "VAULT_ADDR and BAO_ADDR are different: %s and %s. Unset the variable that points to the wrong cluster."
                 // Text before an @ can contain a password.
                 .formatted(vault.replaceAll(".*@", ""), bao.replaceAll(".*@", "")));
   }
@@ -126,7 +126,7 @@ public final class VaultVariables {
               .collect(Collectors.joining("\n")));
     } catch (IOException | UncheckedIOException | InvalidPathException unreadable) {
       environment.refuse(
-          "VAULT_CAPATH", ", which can't be read. Set it to a folder with PEM files");
+          "VAULT_CAPATH", ", which can't be read. Set it to a directory of PEM files");
       return Optional.empty();
     }
   }

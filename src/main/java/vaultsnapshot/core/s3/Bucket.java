@@ -424,7 +424,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
     String received = Optional.ofNullable(answer.checksumCRC32C()).orElse(crc32c);
     if (!received.equals(crc32c)) {
       throw BucketException.temporary(
-          "%s: part %d changed on the way to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
+          "%s: part %d was corrupted in transit to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
               .formatted(settings.location(key), number, crc32c, received));
     }
     return CompletedPart.builder()

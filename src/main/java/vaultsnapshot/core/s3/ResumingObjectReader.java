@@ -63,7 +63,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
           readBytes += count;
           return count;
         }
-        resume(new IOException("S3's answer ended early"));
+        resume(new IOException("S3's response ended early"));
       } catch (IOException | software.amazon.awssdk.core.exception.SdkException failure) {
         resume(failure);
       }

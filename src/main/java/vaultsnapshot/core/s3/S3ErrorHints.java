@@ -24,7 +24,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   private static final String ROLE_POLICY = "the IAM role's policy";
 
   private static final String WITHOUT_LIST_PERMISSION =
-      ". Without s3:ListBucket, S3 answers 403 instead of 404 for a missing object";
+      ". Without s3:ListBucket, S3 returns 403 instead of 404 for a missing object";
 
   private static final String ALLOW_KEY =
       "Allow kms:GenerateDataKey and kms:Decrypt on the bucket's key in "
@@ -51,7 +51,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "SignatureDoesNotMatch" ->
           "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
       case "HTTP 400" ->
-          "S3 gave no reason. Usual reasons are expired credentials and a bucket in another region";
+          "S3 gave no reason. Common causes are expired credentials or a bucket in another region";
       case "NotImplemented", "HTTP 501" ->
           operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
               ? "Backups need a store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
@@ -63,12 +63,12 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "The unfinished upload no longer exists. Check what else aborts uploads in this bucket";
       case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
           operation == S3Operation.GET
-              ? "The object was replaced after it was checked. Find out what else writes to this folder, then start again"
-              : "Another run or program was writing to the same key. Check what else writes to this folder";
+              ? "The object was replaced after it was checked. Find out what else writes to this prefix, then retry"
+              : "Another run or program was writing to the same key. Check what else writes to this prefix";
       case "InternalError", "ServiceUnavailable", "SlowDown", "HTTP 500", "HTTP 503" ->
           "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard";
       case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
-          "The data changed on the way to S3. Check proxies and gateways in between";
+          "The data was corrupted in transit to S3. Check proxies and gateways in between";
       case "AccessDenied", "HTTP 403" -> proxyHint(answer.error()) + accessDenied(answer.message());
       default -> code.startsWith("KMS.") ? ALLOW_KEY : "";
     };
@@ -81,7 +81,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   /** S3 gives each answer a request ID. */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
-        ? "The answer has no request ID, so it can come from a proxy. Check HTTPS_PROXY and NO_PROXY. If S3 sent it: "
+        ? "The response has no request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY. If S3 sent it: "
         : "";
   }
 
@@ -105,7 +105,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             : "Allow " + permission + " in " + policy(denial.group("lacking"));
     if (explicit && action.equals("s3:PutObject")) {
       return hint
-          + ". If it demands an encryption header, set EncryptionKey to the key that it names. The function then sends the header";
+          + ". If the policy requires an encryption header, set EncryptionKey to the required key so that the function sends the header";
     }
     return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, use StringLikeIfExists there, because this request has no prefix"

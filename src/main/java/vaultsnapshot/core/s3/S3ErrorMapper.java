@@ -35,7 +35,7 @@ public record S3ErrorMapper(
   BucketException tooLate() {
     return BucketException.temporary(
         request()
-            + " wasn't sent, because the run's time was used up. The log shows how long each stage took");
+            + " wasn't sent, because the run timed out. The log shows how long each stage took");
   }
 
   InterruptedException interrupted(SdkException cause) {
@@ -100,7 +100,7 @@ public record S3ErrorMapper(
 
   private String connectionProblem(SdkException failure) {
     if (failure instanceof ApiCallTimeoutException) {
-      return "the time limit was reached before S3 answered. " + CHECK_NETWORK;
+      return "the request timed out before S3 responded. " + CHECK_NETWORK;
     }
     String rootCause = Failures.chain(failure).getLast().toString();
     if (rootCause.contains(" " + settings.bucket() + ".") && !rootCause.contains(".amazonaws.")) {

@@ -63,9 +63,11 @@ public final class StagedFile extends OutputStream {
     } catch (FileSystemException refused) {
       String reason =
           switch (refused) {
-            case NoSuchFileException _ -> "The folder doesn't exist";
+            case NoSuchFileException _ -> "The directory doesn't exist";
             case AccessDeniedException _ -> "Permission denied";
-            default -> Objects.requireNonNullElse(refused.getReason(), "The system refused it");
+            default ->
+                Objects.requireNonNullElse(
+                    refused.getReason(), "The operating system rejected the write");
           };
       throw notWritable(directory, reason, refused);
     }
@@ -73,7 +75,7 @@ public final class StagedFile extends OutputStream {
 
   private static ExplainedException notWritable(Path directory, String reason, IOException cause) {
     return new ExplainedException(
-        "Can't write a temporary file in %s: %s. Set TMPDIR to another folder"
+        "Can't write a temporary file in %s: %s. Set TMPDIR to another directory"
             .formatted(directory, reason),
         cause);
   }
@@ -116,7 +118,7 @@ public final class StagedFile extends OutputStream {
     long usable = freeSpace.getAsLong();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another folder. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
+          "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another directory. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
               .formatted(directory, needed, usable));
     }
     allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);

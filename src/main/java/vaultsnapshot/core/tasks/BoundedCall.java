@@ -51,6 +51,6 @@ public final class BoundedCall {
 
   private static ExplainedException tooLate() {
     return new ExplainedException(
-        "the run's time was used up. If the snapshot is large, give the function more memory, because that also makes it faster");
+        "the run timed out. If the snapshot is large, give the function more memory, which also makes it faster");
   }
 }

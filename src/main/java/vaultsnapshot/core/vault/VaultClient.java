@@ -118,7 +118,7 @@ public final class VaultClient implements AutoCloseable {
     if (!leadership.isLeader()) {
       throw VaultException.temporary(
           VaultOperation.LEADER.at(node.address())
-              + "the node no longer leads the cluster. Try again in a minute");
+              + "the node is no longer the leader. Try again in a minute");
     }
     return node.withIndexAtLeast(leadership.appliedIndex());
   }

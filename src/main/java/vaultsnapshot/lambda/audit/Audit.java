@@ -265,7 +265,7 @@ public final class Audit {
     if (!content.isEmpty()) {
       problems.add(
           catalog.keyPrefix(),
-          "The newest snapshot has content that this release doesn't know: %s. Backups go on, but this release may be unable to open them. Upgrade the stack and the command (docs/reference/versions.md)."
+          "The newest snapshot has content that this release doesn't recognize: %s. Backups continue, but this release may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
               .formatted(String.join(", ", content)));
     }
   }

@@ -47,7 +47,7 @@ record RetentionCheck(
   private static final int MAX_NAMED = 5;
 
   private static final String BRING_BACK =
-      " S3 keeps deleted snapshots for at least seven days. To bring them back, follow docs/operate/retention.md. After seven days, this problem is no longer reported.";
+      " S3 keeps deleted snapshots for at least seven days. To undelete them, follow docs/operate/retention.md. After seven days, this problem is no longer reported.";
 
   /**
    * Reports deleted snapshots.
@@ -81,10 +81,10 @@ record RetentionCheck(
   private static String describe(Loss loss) {
     List<String> keys = loss.keys();
     if (keys.isEmpty()) {
-      return "Something deleted the whole folder before %s, also the records that say which snapshots existed.%s"
+      return "Everything under the cluster's S3 prefix was deleted before %s, including the records of which snapshots existed.%s"
           .formatted(loss.noticedAt(), BRING_BACK);
     }
-    return "Something deleted snapshots before their time: %s%s%s"
+    return "Snapshots were deleted before their retention period expired: %s%s%s"
         .formatted(
             String.join(", ", keys.subList(0, Math.min(MAX_NAMED, keys.size()))),
             keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more." : ".",

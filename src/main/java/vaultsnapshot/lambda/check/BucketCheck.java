@@ -92,7 +92,7 @@ public record BucketCheck(Bucket bucket) {
     }
     List<String> differences = differences(rules);
     return differences.isEmpty()
-        ? new Assessment(PASSED, "Superseded snapshots expire, and nothing else.")
+        ? new Assessment(PASSED, "Lifecycle rules expire only superseded snapshots.")
         : new Assessment(
             WARNING,
             "Lifecycle rules are missing or different: %s.%s"
@@ -123,7 +123,7 @@ public record BucketCheck(Bucket bucket) {
         differences.add("only some " + tier.tagValue() + " snapshots expire");
       } else if (found.isPresent() && !coverAll(own, LifecycleRule::noncurrentDays)) {
         differences.add(
-            "no NoncurrentVersionExpiration for all versions of %s snapshots, so a versioned bucket keeps them for ever"
+            "no NoncurrentVersionExpiration for all versions of %s snapshots, so a versioned bucket keeps them forever"
                 .formatted(tier.tagValue()));
       }
     }
@@ -131,17 +131,17 @@ public record BucketCheck(Bucket bucket) {
         .filter(kept -> kept < NONCURRENT_DAYS)
         .ifPresent(kept ->
             differences.add(
-                "NoncurrentDays is %d, so you can't bring back deleted snapshots for %d days"
+                "NoncurrentDays is %d, so deleted snapshots aren't recoverable for the full %d days"
                     .formatted(kept, NONCURRENT_DAYS)));
     rules.stream()
         .filter(
             rule -> rule.removesVersions() && !Tier.isTag(rule.tags().getOrDefault(Tier.TAG, "")))
         .forEach(rule ->
             differences.add(
-                "the rule %s deletes snapshots that you have tagged to keep them"
-                    .formatted(rule.id())));
+                "the rule %s deletes snapshots that you tagged to be kept".formatted(rule.id())));
     if (!coverAll(rules, LifecycleRule::abortDays)) {
-      differences.add("no AbortIncompleteMultipartUpload, so you pay for leftovers of failed runs");
+      differences.add(
+          "no AbortIncompleteMultipartUpload, so you pay for incomplete uploads from failed runs");
     }
     return differences;
   }
@@ -166,7 +166,7 @@ public record BucketCheck(Bucket bucket) {
     String snapshot = arn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
     List<String> missing = new ArrayList<>();
     if (!policy.denies("s3:GetObject", snapshot, "aws:SecureTransport")) {
-      missing.add("calls without TLS");
+      missing.add("requests without TLS");
     }
     if (!policy.denies("s3:PutObject", snapshot, "s3:if-none-match")) {
       missing.add("overwriting");
@@ -175,7 +175,7 @@ public record BucketCheck(Bucket bucket) {
         && !(policy.denies("s3:DeleteObjectVersion", snapshot, ADMINISTRATORS)
             && policy.denies("s3:PutObjectTagging", snapshot, ADMINISTRATORS)
             && policy.denies("s3:PutLifecycleConfiguration", arn, ADMINISTRATORS))) {
-      missing.add("deletion by others than AdministratorArns");
+      missing.add("deletion by principals outside AdministratorArns");
     } else if (settings.onlyAdministratorsDelete()
         && !(policy.denies("s3:DeleteObjectTagging", snapshot, ADMINISTRATORS)
             && policy.denies("s3:DeleteObjectVersionTagging", snapshot, ADMINISTRATORS))) {

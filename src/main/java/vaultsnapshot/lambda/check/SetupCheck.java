@@ -48,7 +48,7 @@ public final class SetupCheck {
       "path \"" + SNAPSHOT_PATH + "\" { capabilities = [\"read\"] }";
 
   private static final String LIMITED_LOGIN =
-      "The login's tokens work for only a few requests, but a backup may need several. Set token_num_uses=0 in the login's role or user.";
+      "The function's Vault tokens have a use limit, but a backup may need several requests. Set token_num_uses=0 on its Vault role or user.";
 
   private final RunDependencies dependencies;
   private final List<SetupReport.Check> checks = new ArrayList<>();
@@ -90,8 +90,7 @@ public final class SetupCheck {
         check(
             "secret",
             () -> dependencies.secrets().read(run.deadline()),
-            found ->
-                "The AWS secret is valid. Its login method is " + found.login().method() + ".");
+            found -> "The AWS secret is valid. Its auth method is " + found.login().method() + ".");
     if (secret.isPresent()) {
       secret.get().warning().ifPresent(warning -> add("secret: keys", WARNING, warning));
       try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
@@ -107,10 +106,7 @@ public final class SetupCheck {
     // Also if another node is active now, because that can change.
     if (vault.addresses().stream().anyMatch(SetupCheck::isIpv6)
         && node.map(ActiveNode::address).filter(SetupCheck::isIpv6).isEmpty()) {
-      add(
-          "IPv6",
-          WARNING,
-          "The template's function has only IPv4. Use IPv4 addresses in VaultAddr.");
+      add("IPv6", WARNING, "The function only supports IPv4. Use IPv4 addresses in VaultAddr.");
     }
     if (node.isEmpty()) {
       return;
@@ -128,7 +124,7 @@ public final class SetupCheck {
       add(
           SetupReport.SNAPSHOT_CAPABILITY,
           NOT_TRIED,
-          "Not checked, because this would use up the token.");
+          "Not checked, because the check would exhaust the token's use limit.");
     } else {
       check(
           SetupReport.SNAPSHOT_CAPABILITY,
@@ -212,7 +208,7 @@ public final class SetupCheck {
       add(
           name,
           WARNING,
-          "Your S3-compatible store ignores If-None-Match. So two backups with the same name can overwrite each other. Update the store, or use only one schedule.");
+          "Your S3-compatible store ignores If-None-Match, so two backups with the same name can overwrite each other. Upgrade the store, or use only one schedule.");
     } catch (BucketException failure) {
       if (failure.status() == 412) {
         add(name, PASSED, "The bucket refuses to overwrite objects.");
@@ -230,7 +226,7 @@ public final class SetupCheck {
           "bucket: encryption",
           WARNING,
           "S3 encrypts the snapshots with %s, not with the stack's EncryptionKey. Set the bucket's default encryption to %s."
-              .formatted(keyArn.orElse("its own key"), expected.get()));
+              .formatted(keyArn.orElse("an S3-managed key"), expected.get()));
     }
   }
 

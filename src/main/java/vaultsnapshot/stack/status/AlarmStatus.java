@@ -53,7 +53,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
       }
       if (alarm.stateValue() == StateValue.ALARM) {
         states.add(title);
-        problems.add(new Problem(severity(title), title + " is on. " + explain(title, alarm)));
+        problems.add(new Problem(severity(title), title + " is firing. " + explain(title, alarm)));
       }
       if (alarm.alarmActions().isEmpty() && !title.equals(WITHOUT_MAIL)) {
         states.add(title + " muted");
@@ -67,7 +67,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
         problems.add(
             new Problem(
                 Severity.WARNING,
-                "%s sends no mail. Run: aws cloudwatch enable-alarm-actions %s --alarm-names %s"
+                "%s sends no alerts, because its actions are disabled. Run: aws cloudwatch enable-alarm-actions %s --alarm-names %s"
                     .formatted(
                         title,
                         stack.account().cliOptions(),
@@ -110,7 +110,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
 
   private String explain(String title, MetricAlarm alarm) {
     if (stack.isNew(now) && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)) {
-      return "On a new stack, it ends within an hour after 'vault-snapshot backup'.";
+      return "On a new stack, it clears within an hour after you run 'vault-snapshot backup'.";
     }
     return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operate/alarms.md.");
   }

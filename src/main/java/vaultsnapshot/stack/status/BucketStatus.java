@@ -54,10 +54,7 @@ final class BucketStatus {
         stack.hasSchedule() && stack.deployedAt().plus(stack.maxAge()).isBefore(now);
     if (snapshots.isEmpty()) {
       return scheduleHadTime
-          ? Health.bad(
-              "none",
-              Severity.FAILED,
-              "The bucket has no snapshot that can be used. " + findCause())
+          ? Health.bad("none", Severity.FAILED, "The bucket has no usable snapshot. " + findCause())
           : Health.bad(
               NONE_YET, Severity.WARNING, "There is no backup yet. Run: " + backupCommand());
     }
@@ -130,7 +127,7 @@ final class BucketStatus {
       return Health.bad(
           NONE_YET,
           Severity.WARNING,
-          "No audit has finished yet. It runs once a day. On a new stack, this runs it at once: "
+          "No backup audit has finished yet. It runs once a day. To start it now on a new stack, run: "
               + backupCommand());
     }
     long count = Math.round(last.get().value());
@@ -162,7 +159,8 @@ final class BucketStatus {
   }
 
   private String howToAudit() {
-    String advice = "A repair shows only after the next audit. To start one now, ";
+    String advice =
+        "After you fix a problem, the status updates at the next backup audit. To start one now, ";
     try {
       // Without the two settings, the AWS CLI starts a second audit after a minute.
       return advice
@@ -197,7 +195,7 @@ final class BucketStatus {
         Severity.WARNING,
         copy.problem()
             .orElse(
-                "No copy has reached the replica bucket yet. S3 copies only new snapshots, usually within 15 minutes."));
+                "No snapshot has been replicated yet. S3 replicates only new snapshots, usually within 15 minutes."));
   }
 
   private SnapshotListing folder() throws IOException, InterruptedException {

@@ -123,7 +123,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             result.statusCode() == StatusCode.PARTIAL_DATA && page.nextToken() != null;
         if (result.statusCode() != StatusCode.COMPLETE && !continues) {
           throw new ExplainedException(
-              "cloudwatch:GetMetricData answered %s for the metric %s. Check your permissions, and try again."
+              "cloudwatch:GetMetricData returned %s for the metric %s. Check your permissions, and try again."
                   .formatted(result.statusCodeAsString(), name));
         }
         for (int i = 0; i < result.timestamps().size(); i++) {

@@ -62,7 +62,7 @@ record MuteRules(AwsAccount account) {
             new Finding(
                 Result.FAILED,
                 CHECK,
-                "The mute rule %s stops the mails of %s. Wait until it ends, or remove these alarms from the rule."
+                "The mute rule %s suppresses alerts from %s. Wait until its mute window ends, or remove these alarms from the rule."
                     .formatted(rule.getKey(), String.join(", ", rule.getValue()))))
         .toList();
   }

@@ -61,7 +61,7 @@ record ScheduleStatus(BackupStack stack) {
       return Health.bad(
           schedule.describe(),
           Severity.FAILED,
-          "The schedule was changed to %s, which is slower than MaxAgeHours (%s). Set the EventBridge rule %s back to %s."
+          "The schedule was changed to %s, which runs less often than MaxAgeHours (%s) requires. Set the EventBridge rule %s back to %s."
               .formatted(
                   schedule.expression(),
                   stack.parameter("MaxAgeHours"),
@@ -91,7 +91,7 @@ record ScheduleStatus(BackupStack stack) {
       return Health.bad(
           "switched off",
           severity,
-          "%s is switched off. Run: aws events enable-rule %s --name %s"
+          "%s is disabled. Run: aws events enable-rule %s --name %s"
               .formatted(title, stack.account().cliOptions(), Printable.shellWord(name)));
     }
     if (call(
@@ -102,7 +102,7 @@ record ScheduleStatus(BackupStack stack) {
       return Health.bad(
           "no target",
           severity,
-          "%s starts nothing. Add the function as a target of the EventBridge rule %s again, as in template.yaml."
+          "%s has no target. Add the function as a target of the EventBridge rule %s again, as in template.yaml."
               .formatted(title, name));
     }
     return Health.good(Objects.requireNonNullElse(rule.scheduleExpression(), "no times"));

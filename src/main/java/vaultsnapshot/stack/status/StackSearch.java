@@ -68,7 +68,7 @@ public record StackSearch(
         name,
         region,
         new ExplainedException(
-            "The stack %s doesn't exist in %s. Deploy it, or remove the tables [%s] from %s."
+            "The stack %s doesn't exist in %s. Deploy it, or remove the environment [%s] from %s."
                 .formatted(name, region, config.environment(), config.file())));
   }
 }

@@ -328,6 +328,6 @@ final class KvCommandTest {
     assertThat(cli.run(KEYS, "kv", "list", "--snapshot", large.toString()))
         .isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
-        .contains("is too small for the snapshot: 80000", "Set TMPDIR to another folder");
+        .contains("is too small for the snapshot: 80000", "Set TMPDIR to another directory");
   }
 }

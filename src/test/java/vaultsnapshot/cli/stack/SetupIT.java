@@ -242,7 +242,7 @@ final class SetupIT {
     String address = "https://[2001:db8::1]:8200";
     Files.writeString(file, Files.readString(file).replace(variables.get("VAULT_ADDR"), address));
     assertThat(setUp(List.of())).isZero();
-    assertThat(cli.err()).contains(address + " has only IPv6, but the function has only IPv4");
+    assertThat(cli.err()).contains(address + " is IPv6-only, but the function only supports IPv4");
   }
 
   @Test
@@ -307,15 +307,15 @@ final class SetupIT {
     createRole(role);
     assertThat(setUp(YES)).as(cli.err()).isZero();
     assertThat(cli.out())
-        .contains("keep    the policy", "keep    the AppRole", "The new login works");
+        .contains("keep    the policy", "keep    the AppRole", "The new Vault credentials work");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "policy, has other rules",
+    "policy, has different rules",
     "role, 'token_no_default_policy, token_ttl, secret_id_num_uses'",
-    "method, another kind of login method",
-    "secret ID, in docs/setup/login.md. This keeps the secret"
+    "method, a different type of auth method",
+    "secret ID, which updates the existing secret"
   })
   void otherContentOfVaultIsNeverReplaced(String what, String message) throws IOException {
     switch (what) {
@@ -332,7 +332,10 @@ final class SetupIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"canary, has no valid login", "'{\"role\": \"a\"}', another method than AppRole"})
+  @CsvSource({
+    "canary, has no valid credentials",
+    "'{\"role\": \"a\"}', an auth method other than AppRole"
+  })
   @Tag("openbao-only")
   void otherSecretIsNeverReplaced(String content, String message) throws IOException {
     secrets.createSecret(request -> request.name(stack).secretString(content));
@@ -358,7 +361,7 @@ final class SetupIT {
 
   @Test
   void policyThatAppearsDuringTheQuestionStays() {
-    cli.when("Set this up?", SetupIT::addOtherPolicy);
+    cli.when("Apply these changes?", SetupIT::addOtherPolicy);
     assertThat(setUp(YES)).isEqualTo(ExitCode.USAGE);
     assertThat(admin.get(POLICY).data().toString()).contains("secret/*");
     cli = new TestCommandLine(variables);

@@ -53,8 +53,8 @@ final class BadArchivesTest {
         arguments(
             "trailing byte",
             join(SNAPSHOT, new byte[1]),
-            "'head -c %d' cuts off".formatted(SNAPSHOT.length)),
-        arguments("two archives", join(SNAPSHOT, SNAPSHOT), "more bytes follow"));
+            "extract with 'head -c %d'".formatted(SNAPSHOT.length)),
+        arguments("two archives", join(SNAPSHOT, SNAPSHOT), "it has trailing data"));
   }
 
   static Stream<Arguments> members() {
@@ -102,7 +102,7 @@ final class BadArchivesTest {
         built(
             "no index",
             new ArchiveBuilder().meta(INTACT.text(META).replace("\"Index\"", "\"Other\"")),
-            "Index in meta.json isn't a positive whole number"),
+            "Index in meta.json isn't a positive integer"),
         built(
             "wrong size of state.bin",
             new ArchiveBuilder().meta(INTACT.text(META)).state(new byte[] {1, 2}),

@@ -47,7 +47,9 @@ final class GivenTokenIT {
     assertThat(lookUp(token).has("last_renewal_time")).isTrue();
     SetupReport check = backup.check(EVENT);
     assertThat(check.passed()).isTrue();
-    assertThat(check.toJson()).doesNotContain("backups stop").contains("Each run renews it");
+    assertThat(check.toJson())
+        .doesNotContain("backups stop", "stop backups")
+        .contains("Each run renews it");
   }
 
   @ParameterizedTest
@@ -73,7 +75,7 @@ final class GivenTokenIT {
     String token = use("{'num_uses':2,'policies':['snapshot']}");
     SetupReport check = backup.check(EVENT);
     assertThat(check.passed()).isFalse();
-    assertThat(check.toJson()).contains("works for only a few more requests");
+    assertThat(check.toJson()).contains("has a limited number of uses left");
     assertThat(lookUp(token)).isNotNull();
   }
 

@@ -47,7 +47,7 @@ final class ProxyIT {
 
     assertThat(backup.failure(EVENT))
         .hasMessageContainingAll(
-            "through the proxy http://127.0.0.1", "the proxy answered 403", "NO_PROXY")
+            "through the proxy http://127.0.0.1", "the proxy returned 403", "NO_PROXY")
         .hasMessageNotContaining("me:pass");
   }
 
@@ -55,6 +55,6 @@ final class ProxyIT {
   void wrongPasswordIsExplained() {
     backup.with("HTTPS_PROXY", proxy.variable().replace("me:pass", "me:wrong"));
 
-    assertThat(backup.failure(EVENT)).hasMessageContaining("the proxy answered 407");
+    assertThat(backup.failure(EVENT)).hasMessageContaining("the proxy returned 407");
   }
 }

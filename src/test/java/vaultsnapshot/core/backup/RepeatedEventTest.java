@@ -156,7 +156,8 @@ final class RepeatedEventTest {
     bucket.remove(RECEIPT);
     bucket.before("GET .*json.*", () -> bucket.remove(SNAPSHOT));
     assertThat(backup.failure(EVENT))
-        .hasMessageContaining("Something else deleted " + SNAPSHOT)
+        .hasMessageContaining(
+            SNAPSHOT + " was stored by an earlier run, but another process deleted it")
         .hasMessageEndingWith("This run stored nothing.");
     assertThat(bucket.keys()).isEmpty();
   }

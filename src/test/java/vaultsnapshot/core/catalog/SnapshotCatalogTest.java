@@ -358,7 +358,7 @@ final class SnapshotCatalogTest {
     bucket.refusing(1, HEAD, 400, "");
     assertThatThrownBy(() -> catalog.find(NAME))
         .is(PERMANENT)
-        .hasMessageContaining("expired credentials and a bucket in another region");
+        .hasMessageContaining("expired credentials or a bucket in another region");
   }
 
   @Test
@@ -376,7 +376,7 @@ final class SnapshotCatalogTest {
     bucket.answering(LIST, noAnswer());
     assertThatThrownBy(() -> catalog.until(Instant.now().plusSeconds(3)).list())
         .is(TEMPORARY)
-        .hasMessageContaining("the time limit was reached before S3 answered");
+        .hasMessageContaining("the request timed out before S3 responded");
   }
 
   @Test
@@ -384,7 +384,7 @@ final class SnapshotCatalogTest {
     assertThatThrownBy(() -> catalog.until(Instant.now().minusSeconds(1)).list())
         .is(TEMPORARY)
         .hasMessage(
-            "s3://backups/prod/: ListObjectsV2 wasn't sent, because the run's time was used up. The log shows how long each stage took");
+            "s3://backups/prod/: ListObjectsV2 wasn't sent, because the run timed out. The log shows how long each stage took");
     assertThat(bucket.requests(".*")).isEmpty();
   }
 

@@ -123,7 +123,7 @@ final class ClusterSecretTest {
       delimiter = '|',
       value = {
         "canary | The AWS secret isn't a JSON object",
-        "{'role_id':'canary','token':{}} | token must be a text",
+        "{'role_id':'canary','token':{}} | token must be a string",
         "{'token':'','secret_id':'canary'} | secret_id isn't used by the aws auth method",
         "{'token':'t','role':'canary'} | role isn't used by the token auth method",
         "{'token':'t','passwort':'canary'} | passwort looks like a misspelling of password",
@@ -132,7 +132,7 @@ final class ClusterSecretTest {
         "{'role_id':'r','canary':'x'} | secret_id is missing, and",
         "{'vault_login':'canary'} | method is missing, and",
         "{'role':'r','oidc_token':'canary'} | method is missing, and",
-        "{'token':'canary','VAULT_TOKEN':'canary2'} | VAULT_TOKEN is there twice",
+        "{'token':'canary','VAULT_TOKEN':'canary2'} | VAULT_TOKEN is set twice",
         "{'method':'canary'} | method must be token, approle",
         "{'token':'t','ca_cert':'canary'} | ca_cert contains no certificate",
         "{'client_cert':'canary','client_key':'canary'} | client_key isn't an unencrypted PKCS#8",

@@ -31,9 +31,9 @@ final class GatewayHeadersTest {
       delimiter = '|',
       value = {
         "Authorization: canary | isn't a JSON object",
-        "{\"Bearer canary\":\"a\"} | has an invalid name",
-        "{\"x-vault-namespace\":\"canary\"} | has a header that only the client may set",
-        "{\"Content-Length\":\"canary\"} | has a header that only the client may set",
+        "{\"Bearer canary\":\"a\"} | has an invalid header name",
+        "{\"x-vault-namespace\":\"canary\"} | has a reserved header",
+        "{\"Content-Length\":\"canary\"} | has a reserved header",
         "{\"A\":\"canary\\r\\nB: c\"} | has an invalid value",
         "{\"A\":[\"canary\"]} | has an invalid value",
         "{\"A\":null} | has an invalid value"

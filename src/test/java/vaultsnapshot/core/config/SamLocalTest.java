@@ -52,7 +52,7 @@ final class SamLocalTest {
     assertThat(problems.found())
         .singleElement()
         .asString()
-        .startsWith("AWS_ENDPOINT_URL isn't an address");
+        .startsWith("AWS_ENDPOINT_URL isn't a valid URL");
   }
 
   private AwsEndpoints endpoints(String all, String s3) {

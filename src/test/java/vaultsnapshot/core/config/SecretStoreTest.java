@@ -135,7 +135,7 @@ final class SecretStoreTest {
     SecretStore store = new SecretStore(client, "vault/production");
     assertThatThrownBy(() -> store.read(Instant.now().minusSeconds(1)))
         .is(PERMANENT)
-        .hasMessageContaining("time was used up");
+        .hasMessageContaining("the run timed out");
     assertThat(server.getRequestCount()).isZero();
   }
 

@@ -62,12 +62,12 @@ final class SettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "vault.example.com:8200 | lacks https:// at its start",
-        "10.0.0.7:8200 | lacks https:// at its start",
-        "https://example.com/vault/../wiki | has an invalid path. Only names of letters, digits and . _ ~ - are allowed",
-        "https://example.com/a%2Fb | has an invalid path. Only names of letters, digits and . _ ~ - are allowed",
-        "https://example.com/ui/vault/secrets | ends with a path of Vault's web page or API",
-        "https://example.com/v1/ | ends with a path of Vault's web page or API",
+        "vault.example.com:8200 | doesn't start with https://",
+        "10.0.0.7:8200 | doesn't start with https://",
+        "https://example.com/vault/../wiki | has an invalid path. Path segments may contain only letters, digits and . _ ~ -",
+        "https://example.com/a%2Fb | has an invalid path. Path segments may contain only letters, digits and . _ ~ -",
+        "https://example.com/ui/vault/secrets | ends with a Vault UI or API path",
+        "https://example.com/v1/ | ends with a Vault UI or API path",
         "https://:8200 | has no valid host and port",
         "https://vault.example.com:65536 | has a port out of range"
       })

@@ -41,7 +41,7 @@ final class S3ErrorMapperTest {
             + " s3:PutObject on resource: \"arn:aws:s3:::kms-backups/prod/a.snap\" with an explicit"
             + " deny in a service control policy";
     assertThat(explain(S3Operation.CREATE_UPLOAD, 403, "AccessDenied", denial))
-        .hasMessageContaining("If it demands an encryption header, set EncryptionKey");
+        .hasMessageContaining("If the policy requires an encryption header, set EncryptionKey");
   }
 
   @ParameterizedTest
@@ -124,7 +124,7 @@ final class S3ErrorMapperTest {
     assertThat(
             new S3ErrorMapper(SETTINGS, Region.EU_WEST_1, S3Operation.LIST, "prod/")
                 .explain(refusal))
-        .hasMessageContaining("can come from a proxy. Check HTTPS_PROXY and NO_PROXY");
+        .hasMessageContaining("may have come from a proxy. Check HTTPS_PROXY and NO_PROXY");
   }
 
   private static BucketException explain(

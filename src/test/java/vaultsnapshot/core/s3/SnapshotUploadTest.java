@@ -176,7 +176,7 @@ final class SnapshotUploadTest {
                 + KEY
                 + ": CompleteMultipartUpload failed: ConditionalRequestConflict 'S3's own words'"
                 + " (HTTP 409, request id REQUEST1). Another run or program was writing to the same"
-                + " key. Check what else writes to this folder");
+                + " key. Check what else writes to this prefix");
   }
 
   @Test
@@ -229,7 +229,7 @@ final class SnapshotUploadTest {
         PART.newBuilder().addHeader("x-amz-checksum-crc32c", "AAAAAA==").build());
     assertThatThrownBy(() -> upload(LARGE))
         .is(TEMPORARY)
-        .hasMessageContainingAll("changed on the way to S3", "AAAAAA== received");
+        .hasMessageContainingAll("was corrupted in transit to S3", "AAAAAA== received");
   }
 
   @Test

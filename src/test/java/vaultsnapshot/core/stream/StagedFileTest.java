@@ -66,7 +66,7 @@ final class StagedFileTest {
       assertThatThrownBy(() -> stage(file))
           .is(PERMANENT)
           .hasMessage(
-              "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another folder. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
+              "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another directory. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
                   .formatted(directory, RESERVE_BYTES + 600, RESERVE_BYTES + 400));
     }
   }
@@ -75,7 +75,7 @@ final class StagedFileTest {
   void missingDirectoryIsAnError() {
     assertThatThrownBy(() -> StagedFile.createIn(directory.resolve("missing")))
         .is(PERMANENT)
-        .hasMessageContaining("missing: The folder doesn't exist. Set TMPDIR");
+        .hasMessageContaining("missing: The directory doesn't exist. Set TMPDIR");
   }
 
   private static void stage(StagedFile file) throws IOException {

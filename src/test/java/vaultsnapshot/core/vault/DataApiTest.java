@@ -92,7 +92,7 @@ final class DataApiTest {
             .orElseThrow();
     assertThatThrownBy(
             () -> client.client().data(new Secret("t"), "").write("secret/data/a", data, data))
-        .hasMessageContaining("answered 400")
+        .hasMessageContaining("returned 400")
         .message()
         .doesNotContain("canary", "4711", "a\\\"b");
   }

@@ -79,7 +79,7 @@ final class RaftRestoreTest {
         TestVaultClient.withTimeouts(Duration.ofSeconds(3), Duration.ofSeconds(50), node.address());
     assertThatThrownBy(() -> restore(shortTimeout, 100_000, false))
         .isInstanceOf(UnclearChangeException.class)
-        .hasMessageContainingAll("no answer within", "may have been restored despite the error");
+        .hasMessageContainingAll("no response within", "may have been restored despite the error");
   }
 
   @Test
@@ -114,7 +114,7 @@ final class RaftRestoreTest {
     node.answer(RESTORE, FakeVault.json(status, "<html>gateway</html>"));
     assertThatThrownBy(() -> restore(100_000))
         .isInstanceOf(UnclearChangeException.class)
-        .hasMessageContainingAll("answered " + status, "may have been restored despite the error");
+        .hasMessageContainingAll("returned " + status, "may have been restored despite the error");
   }
 
   @ParameterizedTest
@@ -123,7 +123,7 @@ final class RaftRestoreTest {
     node.answer(RESTORE, FakeVault.error(status, "no"));
     assertThatThrownBy(() -> restore(100_000))
         .isInstanceOf(VaultException.class)
-        .hasMessageContaining("answered " + status);
+        .hasMessageContaining("returned " + status);
   }
 
   private void restore(int sizeBytes) throws IOException, InterruptedException {

@@ -81,7 +81,7 @@ final class SnapshotDownloadTest {
     assertThatThrownBy(this::download)
         .is(PERMANENT)
         .hasMessageContainingAll(
-            "answered 403: 'permission denied",
+            "returned 403: 'permission denied",
             "path \"sys/storage/raft/snapshot\" { capabilities = [\"read\"] }");
     assertThat(node.requests(SNAPSHOT)).hasSize(1);
   }
@@ -91,7 +91,7 @@ final class SnapshotDownloadTest {
       delimiter = '|',
       value = {
         "400|operation unavailable in namespaces|adds an X-Vault-Namespace header",
-        "404|enterprise-only feature|don't need Vault Enterprise",
+        "404|enterprise-only feature|Vault Enterprise isn't required",
         "400|raft storage is not in use|storage is not Raft",
         "500|not supported|storage is not Raft"
       })
@@ -107,7 +107,7 @@ final class SnapshotDownloadTest {
     node.answer(SNAPSHOT, error(status, "later"));
     assertThatThrownBy(this::download)
         .is(TEMPORARY)
-        .hasMessageContaining("answered " + status + ": 'later");
+        .hasMessageContaining("returned " + status + ": 'later");
     assertThat(node.requests(SNAPSHOT)).hasSize(1);
   }
 
@@ -148,7 +148,7 @@ final class SnapshotDownloadTest {
     node.answer(SNAPSHOT, noAnswer());
     assertThatThrownBy(this::download)
         .is(TEMPORARY)
-        .hasMessageContainingAll("no answer within", "Check the load on the node");
+        .hasMessageContainingAll("no response within", "Check the load on the node");
   }
 
   @Test
@@ -160,7 +160,7 @@ final class SnapshotDownloadTest {
       assertThatThrownBy(
               () -> client.session(activeNode(node.address()), TOKEN).until(soon).download())
           .is(TEMPORARY)
-          .hasMessageContaining("run's time was used up");
+          .hasMessageContaining("run timed out");
     }
     node.answer(SNAPSHOT, archive());
     try (var download =

@@ -74,7 +74,7 @@ final class VaultTokenTest {
             RevocationResult.Failed.class,
             failed ->
                 assertThat(failed.reason())
-                    .contains("answered 403: 'permission denied")
+                    .contains("returned 403: 'permission denied")
                     .contains("path \"auth/token/revoke-self\""));
     assertThat(node.requests(REVOKE)).hasSize(1);
   }

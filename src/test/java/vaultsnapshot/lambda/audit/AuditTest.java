@@ -160,7 +160,8 @@ final class AuditTest {
           .satisfies(problem ->
               assertThat(problem.message())
                   .startsWith(
-                      "Something deleted snapshots before their time: " + snapshot(MONTHLY)));
+                      "Snapshots were deleted before their retention period expired: "
+                          + snapshot(MONTHLY)));
     }
     assertThat(audit(NOW.plus(Duration.ofDays(9))).problems()).isEmpty();
   }
@@ -217,7 +218,8 @@ final class AuditTest {
       assertThat(audit(NOW.plus(Duration.ofDays(days))).problems())
           .singleElement()
           .satisfies(problem ->
-              assertThat(problem.message()).startsWith("Something deleted the whole folder"));
+              assertThat(problem.message())
+                  .startsWith("Everything under the cluster's S3 prefix was deleted"));
     }
   }
 

@@ -67,13 +67,13 @@ final class BucketCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'<Noncurrent.*</NoncurrentVersionExpiration>', '', keeps them for ever",
-    "</NoncurrentDays>, $0<NewerNoncurrentVersions>1</NewerNoncurrentVersions>, keeps them for ever",
+    "'<Noncurrent.*</NoncurrentVersionExpiration>', '', keeps them forever",
+    "</NoncurrentDays>, $0<NewerNoncurrentVersions>1</NewerNoncurrentVersions>, keeps them forever",
     ">7<, >1<, NoncurrentDays is 1",
     ">7<, >6<, NoncurrentDays is 6",
     "prod/, prod/2026, only some hourly snapshots expire",
     "</And>, <ObjectSizeGreaterThan>131072</ObjectSizeGreaterThan>$0, only some hourly",
-    ">daily<, >kept<, tagged to keep them"
+    ">daily<, >kept<, tagged to be kept"
   })
   void rulesThatBreakAPromiseAreReported(String from, String to, String finding) throws Exception {
     rules.replaceAll(rule -> rule.replaceAll(from, to));
@@ -108,7 +108,7 @@ final class BucketCheckTest {
   @Test
   void missingPolicyStatementsAreReported() throws Exception {
     policy = "{}";
-    assertThat(check("bucket: policy").finding()).contains("calls without TLS, overwriting");
+    assertThat(check("bucket: policy").finding()).contains("requests without TLS, overwriting");
     policy = templatePolicy().replace("s3:if-none-match", "s3:prefix");
     assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
     assertThat(check("bucket: policy").finding()).contains("doesn't deny overwriting.");
@@ -119,7 +119,7 @@ final class BucketCheckTest {
   @Test
   void statementsForAnotherFolderOrUserAreMissing() throws Exception {
     policy = templatePolicy().replace("backups/*", "backups/other/*");
-    assertThat(check("bucket: policy").finding()).contains("calls without TLS, overwriting");
+    assertThat(check("bucket: policy").finding()).contains("requests without TLS, overwriting");
     policy = templatePolicy().replace("backups/*", "backups/pro?/*");
     assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
     policy = templatePolicy().replace("\"Principal\":\"*\"", "\"Principal\":{\"AWS\":\"1\"}");
@@ -132,7 +132,7 @@ final class BucketCheckTest {
         new StorageSettings(
             "backups", "prod", Optional.empty(), false, Optional.empty(), true, Optional.empty());
     assertThat(check("bucket: policy").finding())
-        .contains("doesn't deny deletion by others than AdministratorArns.");
+        .contains("doesn't deny deletion by principals outside AdministratorArns.");
     policy = templatePolicy(Map.of("AdministratorArns", "arn:aws:iam::123456789012:role/admin"));
     assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
     policy = policy.replace("\"s3:DeleteObjectTagging\",", "");

@@ -69,7 +69,7 @@ final class SetupCheckTest {
             "bucket: lifecycle",
             "bucket: policy");
     assertThat(finding(checks, "secret"))
-        .isEqualTo("The AWS secret is valid. Its login method is approle.");
+        .isEqualTo("The AWS secret is valid. Its auth method is approle.");
     assertThat(finding(checks, "active node"))
         .isEqualTo(vault.address() + ", version 1.21.4, storage raft, seal shamir");
     assertThat(finding(checks, "login")).contains("accepted");
@@ -163,7 +163,7 @@ final class SetupCheckTest {
       SetupReport checks = check();
       assertThat(checks.passed()).isEqualTo(otherNodeAnswers);
       assertThat(names(checks, SetupReport.Result.WARNING)).contains("IPv6");
-      assertThat(finding(checks, "IPv6")).contains("only IPv4", "VaultAddr");
+      assertThat(finding(checks, "IPv6")).contains("only supports IPv4", "VaultAddr");
     }
   }
 

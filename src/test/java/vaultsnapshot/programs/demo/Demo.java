@@ -159,7 +159,7 @@ public final class Demo {
     admin.delete("secret/metadata/app/db");
     say("");
     say("$ vault kv metadata delete " + SECRET);
-    say("Vault can't bring this secret back. The snapshot shows what is missing, and has it:");
+    say("Vault can't undelete this secret. Find it in the snapshot and recover it:");
   }
 
   private void recover() {
@@ -179,7 +179,7 @@ public final class Demo {
   private void undoAccident() {
     POLICIES.forEach(name -> admin.delete("sys/policies/acl/" + name));
     say("");
-    say("A wrong 'terraform apply' deletes two policies. One command takes it back:");
+    say("A bad 'terraform apply' deletes two policies. One command reverts it:");
     Result result = type("undo", "newest", "--confirm", vault.leader().address().getHost());
     print(result.err() + result.out());
     // This fails if one of them is still missing.

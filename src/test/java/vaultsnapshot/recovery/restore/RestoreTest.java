@@ -44,7 +44,7 @@ final class RestoreTest {
   @Test
   void nodeThatNoLongerLeadsGetsNothing() {
     cluster.elect(1);
-    assertThatThrownBy(this::run).hasMessageContaining("no longer leads");
+    assertThatThrownBy(this::run).hasMessageContaining("no longer the leader");
     assertThat(restore.effect()).isEqualTo(Effect.UNCHANGED);
   }
 

@@ -26,7 +26,7 @@ final class ClusterMetricsTest {
   @ValueSource(strings = {"Forbidden", "InternalError", "PartialData"})
   void incompleteAnswerIsAFailure(String status) {
     assertThatThrownBy(() -> ClusterMetrics.points("Age", List.of(page(status, 1))))
-        .hasMessageContaining("cloudwatch:GetMetricData answered " + status);
+        .hasMessageContaining("cloudwatch:GetMetricData returned " + status);
   }
 
   private static GetMetricDataResponse page(String status, int number) {

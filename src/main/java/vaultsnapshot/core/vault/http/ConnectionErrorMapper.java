@@ -26,7 +26,7 @@ import vaultsnapshot.core.errors.Failures;
 /** Turns connection errors into exceptions that say what to change. */
 public final class ConnectionErrorMapper {
   private static final String CLIENT_CERTIFICATE =
-      "If the listener demands a client certificate, store one that it trusts as client_cert and client_key in the AWS secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
+      "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the AWS secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
   private ConnectionErrorMapper() {}
 
@@ -63,10 +63,10 @@ public final class ConnectionErrorMapper {
   private static String unanswered(
       VaultSettings settings, URI address, VaultOperation operation, IOException failure) {
     String closed = "the server closed the connection (%s). ".formatted(failure.getMessage());
-    String late = "no answer within %s s".formatted(operation.timeout(settings).toSeconds());
+    String late = "no response within %s s".formatted(operation.timeout(settings).toSeconds());
     return switch (failure) {
       case SocketTimeoutException _ when operation == VaultOperation.SNAPSHOT ->
-          late + ". Vault reads its whole database before it answers. Check the load on the node";
+          late + ". Vault reads its whole database before it responds. Check the load on the node";
       case SocketTimeoutException _ -> late;
       case NoHttpResponseException _ -> "the server closed the connection without a response";
       // A server with TLS closes the connection when it gets a long request without TLS.
@@ -94,7 +94,7 @@ public final class ConnectionErrorMapper {
               wrongName(settings, address);
           case SSLPeerUnverifiedException _ -> wrongName(settings, address);
           case GeneralSecurityException _ when message.contains("not a CA certificate") ->
-              "The certificate in ca_cert may not sign others, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert";
+              "The certificate in ca_cert can't sign other certificates, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert";
           case GeneralSecurityException _ when !settings.caCertificates().isEmpty() ->
               "No CA in ca_cert signed the certificate that the server sent. Add the intermediate certificate to ca_cert, or the right root certificate (command line: VAULT_CACERT)";
           case GeneralSecurityException _ ->
@@ -111,7 +111,7 @@ public final class ConnectionErrorMapper {
   private static String wrongName(VaultSettings settings, URI address) {
     return (settings.addresses().contains(address)
             ? "In VAULT_ADDR, use a name from the certificate"
-            : "This address is the api_addr of a node. Correct it there, or add it to the certificate")
+            : "This address is the api_addr of a node. Correct api_addr, or add the address to the certificate")
         + ". Or set tls_server_name in the AWS secret (command line: VAULT_TLS_SERVER_NAME)";
   }
 

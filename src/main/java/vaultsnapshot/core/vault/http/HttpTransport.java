@@ -206,7 +206,7 @@ public final class HttpTransport implements Closeable {
       ClassicHttpResponse response =
           super.execute(request, connection, informationCallback, context);
       if (request.getMethod().equals("CONNECT") && isRefusal(request, response)) {
-        throw new ConnectException("the proxy answered " + response.getCode());
+        throw new ConnectException("the proxy returned " + response.getCode());
       }
       connection.setSocketTimeout(timeout(settings.timeouts().stall()));
       return response;

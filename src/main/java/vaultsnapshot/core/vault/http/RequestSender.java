@@ -154,7 +154,7 @@ public record RequestSender(
         .value()
         .orElseThrow(() ->
             VaultException.temporary(
-                "%sthe node redirects to another one, so it no longer leads the cluster. Run the command again. %s"
+                "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
                     .formatted(request.operation().at(address), VaultErrorHints.BALANCER)));
   }
 
@@ -208,13 +208,13 @@ public record RequestSender(
     if (target.equals(response.address())) {
       if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
         throw VaultException.temporary(
-            "%sonly standbys answer, and they redirect to this same address. %s"
+            "%sonly standbys respond, and they redirect back to this address. %s"
                 .formatted(prefix, VaultErrorHints.BALANCER));
       }
     } else if (addresses.contains(target)
         || (targets.size() == 1 && addresses.size() >= MAX_ADDRESSES)) {
       throw VaultException.temporary(
-          "%sthe nodes redirect to each other in a loop (%s). If this lasts, set api_addr of every node to the node's own address"
+          "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
               .formatted(prefix, addresses));
     }
     return target;

@@ -6,15 +6,15 @@ import java.util.List;
 public final class VaultErrorHints {
   /** What to change if a load balancer also uses standbys. */
   public static final String BALANCER =
-      "If VAULT_ADDR is a load balancer, correct it. Send requests only to the active node: use /v1/sys/health without standbyok as the health check";
+      "If VAULT_ADDR is a load balancer, configure it to route only to the active node: use /v1/sys/health without standbyok as the health check";
 
   /** What to change if a port on this machine leads to a standby. */
   public static final String TUNNEL =
-      "VAULT_ADDR is a port on this machine that leads to a standby. Forward it to the active node, on Kubernetes with: kubectl port-forward service/vault-active 8200";
+      "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
   /** What to change if another server answers in Vault's place. */
   static final String GATEWAY =
-      "If a gateway in front of Vault demands a login, set or renew its headers in VAULT_HEADERS (function: headers in the AWS secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway passes this request on";
+      "If a gateway in front of Vault requires authentication, set or renew its headers in VAULT_HEADERS (for the function, 'headers' in the AWS secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway forwards this request";
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
@@ -46,17 +46,17 @@ public final class VaultErrorHints {
               "OpenBao limits each request, by default to 1000 names and values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes. If that isn't enough, set VAULT_ADDR to the active node"),
           new Hint(
               " exceeds allowed ",
-              "Vault limits each request. Increase the listener's setting for this limit, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
+              "The request exceeds one of Vault's JSON limits. Increase the matching listener setting, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
           new Hint("is sealed", "Unseal the node"),
           new Hint("i/o timeout", READ_TIMEOUT),
           new Hint("unexpected EOF", READ_TIMEOUT),
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal didn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. Two static seals with different keys need different IDs, so give a new cluster another current_key_id. If the key is lost or another one, follow docs/outage/cluster-lost.md"),
+              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. Static seals with different keys need different IDs, so give a new cluster its own current_key_id. If the snapshot's key is lost or differs from the cluster's, follow docs/outage/cluster-lost.md"),
           new Hint(
               "snapshot-force",
-              "The snapshot needs other unseal keys than this cluster, which therefore can't take it. Initialise a new cluster for it, as docs/outage/cluster-lost.md describes"),
+              "The cluster rejected the snapshot because it was taken with different unseal keys. Initialize a new cluster to restore it into, as described in docs/outage/cluster-lost.md"),
           new Hint("already has state", HAS_CLUSTER),
           new Hint("keyring already present", HAS_CLUSTER),
           new Hint(
@@ -79,21 +79,21 @@ public final class VaultErrorHints {
       return "The new node didn't join. Check its log. It must reach the leader and have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
     }
     if (status == 504 && operation.transfersSnapshot()) {
-      return "A load balancer or proxy before Vault didn't wait long enough. Vault reads its whole database before it answers. Increase the time-out there, for example to 10 minutes, or use the nodes' own addresses";
+      return "A load balancer or proxy in front of Vault timed out. Vault reads its whole database before it responds. Increase that timeout, for example to 10 minutes, or connect to the nodes directly";
     }
     // Each server answers this request without a token.
     if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
-      return "Vault got the request at a wrong path. Check the path in VAULT_ADDR, which must not end with /v1, and that the gateway removes it";
+      return "Vault received the request at the wrong path. Check that the path in VAULT_ADDR doesn't end with /v1, and that the gateway strips this path prefix";
     }
     return switch (status) {
       case 403 ->
-          "The token's policy in the root namespace needs: %s. Or the token has expired, is used up, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
+          "The token's policy in the root namespace needs: %s. If the policy is correct, check whether the token has expired, has reached its use limit, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
               .formatted(operation.policy());
       case 404 ->
-          "Snapshots don't need Vault Enterprise, but Vault 1.4.2 or later, or OpenBao, with Raft storage. Check VAULT_ADDR";
+          "Snapshots require Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required). Check VAULT_ADDR";
       case 413 -> "Increase the maximum size of a request in the server or load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If 'vault-snapshot recover' has paused the clients and no longer runs, run 'vault-snapshot end-pause'";
+          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If 'vault-snapshot recover' paused client requests and is no longer running, run 'vault-snapshot end-pause'";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
       case 503 -> "The node has no leader or is overloaded. Check sys/health of every node";

@@ -30,13 +30,13 @@ public enum VaultOperation {
   MARK("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
   READ_MARK("checking for restored data", "cubbyhole/vault-snapshot", "read"),
   WEB_PAGE("web page", "", "read"),
-  MOUNTS("secrets engines and login methods", "sys/internal/ui/mounts", "read"),
+  MOUNTS("secrets engines and auth methods", "sys/internal/ui/mounts", "read"),
   POLICIES("policies", "sys/policy", "read"),
   NAMESPACES("namespaces", "sys/namespaces?list=true", "list"),
   DEFAULT_SECRETS("secrets", "secret/metadata?list=true", "list"),
   NODES("nodes", "sys/ha-status", "read"),
   PLUGINS("plugins", "sys/plugins/catalog", "read"),
-  RUNNING_REQUESTS("running requests", "sys/in-flight-req", "read"),
+  RUNNING_REQUESTS("in-flight requests", "sys/in-flight-req", "read"),
   METRICS("metrics", "sys/metrics", "read"),
   TRANSIT_SEAL("transit seal", "", "update"),
   UNSEAL("unseal", "sys/unseal", "update");
@@ -96,14 +96,14 @@ public enum VaultOperation {
    */
   public VaultException notFromVault(URI address, String answer) {
     return new VaultException(
-        "%sthe answer (%s) doesn't come from Vault. %s"
+        "%sthe response (%s) doesn't come from Vault. %s"
             .formatted(at(address), answer, VaultErrorHints.GATEWAY));
   }
 
   /** Returns the exception for a response that lacks {@code data}. */
   public VaultException missing(URI address, String data) {
     return new VaultException(
-        "%sthe response has no %s. Check that the address and port are Vault's API, and that no gateway answers in its place"
+        "%sthe response has no %s. Check that the address and port point to Vault's API, and that a gateway isn't responding instead"
             .formatted(at(address), data));
   }
 }

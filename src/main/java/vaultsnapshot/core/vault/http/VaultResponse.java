@@ -61,7 +61,7 @@ public record VaultResponse(
 
   public VaultException failure(String hint) {
     String answer =
-        "%sanswered %s: %s".formatted(request.operation().at(address), status, errors());
+        "%sreturned %s: %s".formatted(request.operation().at(address), status, errors());
     String message = hint.isEmpty() ? answer : answer + ". " + hint;
     return TEMPORARY.contains(status) && !VaultErrorHints.isNotRaft(errors())
         ? VaultException.temporary(message, retryAfter)

@@ -54,7 +54,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     String token = Json.text(auth, "client_token").orElse("");
     if (token.isEmpty()) {
       throw new VaultException(
-          "%sVault requires a second factor (MFA). Turn MFA off for this role or user, or use another login method"
+          "%sVault requires a second factor (MFA). Disable MFA for this role or user, or use another auth method"
               .formatted(VaultOperation.LOGIN.at(response.address())));
     }
     return new VaultToken(new Secret(token), kind(auth));
@@ -66,7 +66,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       return "Vault couldn't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md";
     }
     String check =
-        attempt.check() + ". If the auth method has another path, set mount in the AWS secret";
+        attempt.check()
+            + ". If the auth method is mounted at a custom path, set mount in the AWS secret";
     boolean canBeLocked =
         login instanceof Login.AppRole
             || login instanceof Login.Userpass
@@ -129,7 +130,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       case Login.Cert cert ->
           new Attempt(
               request(cert.mount(), "").withBody(Json.of("name", cert.role())),
-              "that the auth method trusts client_cert, and that no load balancer ends TLS before Vault");
+              "that the auth method trusts client_cert, and that no load balancer terminates TLS in front of Vault");
       case Login.Jwt(String mount, Optional<String> role, Secret jwt) ->
           new Attempt(
               request(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
@@ -150,7 +151,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
             "Vault must use the STS endpoint of sts_region, which affects every client of this mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
-        .orElse("In the Regions of China and GovCloud, sts_region is required");
+        .orElse("In the China and GovCloud Regions, sts_region is required");
   }
 
   private Attempt password(String mount, String user, Secret password) throws VaultException {

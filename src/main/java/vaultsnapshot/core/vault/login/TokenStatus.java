@@ -35,10 +35,10 @@ public record TokenStatus(long uses, boolean expires, boolean periodic) {
   public Optional<String> problem() {
     if (isLimited()) {
       return Optional.of(
-          "The token in the AWS secret works for only a few more requests. " + ADVICE);
+          "The token in the AWS secret has a limited number of uses left. " + ADVICE);
     }
     return expires && !periodic
-        ? Optional.of("The token in the AWS secret will expire, and then backups stop. " + ADVICE)
+        ? Optional.of("The token in the AWS secret will expire, which will stop backups. " + ADVICE)
         : Optional.empty();
   }
 }

@@ -109,7 +109,7 @@ final class ClusterDiscoveryTest {
     assertThatThrownBy(() -> client(balancer.address()).findActiveNode())
         .is(TEMPORARY)
         .hasMessageContaining(
-            "Send requests only to the active node: use /v1/sys/health without standbyok as the health check");
+            "route only to the active node: use /v1/sys/health without standbyok as the health check");
   }
 
   @Test
@@ -213,7 +213,7 @@ final class ClusterDiscoveryTest {
     node.answer(HEALTH, text(200, "<html>welcome</html>"));
     assertThatThrownBy(() -> client(node.address()).findActiveNode())
         .is(PERMANENT)
-        .hasMessageContaining("the answer (a web page) doesn't come from Vault")
+        .hasMessageContaining("the response (a web page) doesn't come from Vault")
         .hasMessageNotContaining("welcome");
   }
 
@@ -250,7 +250,7 @@ final class ClusterDiscoveryTest {
     assertThat(client.client().refreshRaftIndex(found).raftAppliedIndex()).isEqualTo(150);
     assertThatThrownBy(() -> client.client().refreshRaftIndex(found))
         .is(TEMPORARY)
-        .hasMessageContaining("no longer leads");
+        .hasMessageContaining("no longer the leader");
   }
 
   private TestVaultClient client(URI... addresses) {

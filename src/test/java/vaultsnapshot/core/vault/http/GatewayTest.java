@@ -104,7 +104,7 @@ final class GatewayTest {
     gateway.answer("/vault" + DATA, redirect(307, at(DATA)));
     assertThatThrownBy(() -> api("/vault").read("secret/db"))
         .is(TEMPORARY)
-        .hasMessageContainingAll("only standbys answer", "only to the active node");
+        .hasMessageContainingAll("only standbys respond", "only to the active node");
   }
 
   @Test

@@ -80,7 +80,7 @@ final class RedirectsTest {
         .hasMessageContainingAll(
             unreachable + " (snapshot): no connection",
             standby.address() + " redirected there",
-            "Send requests only to the active node: use /v1/sys/health without standbyok");
+            "route only to the active node: use /v1/sys/health without standbyok");
   }
 
   @Test
@@ -121,8 +121,7 @@ final class RedirectsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "https://user:word@127.0.0.1:1/v1/sys/storage/raft/snapshot|has a user name or password in"
-            + " it",
+        "https://user:word@127.0.0.1:1/v1/sys/storage/raft/snapshot|contains a user name or password",
         "https://127.0.0.1:1/v1/sys/raw/core|doesn't come from Vault",
         "https://127.0.0.1:1/v1/sys/storage/raft/snapshot?x=1|doesn't come from Vault",
         "https://127.0.0.1:65536/v1/sys/storage/raft/snapshot|has a port out of range",

@@ -17,14 +17,14 @@ final class VaultErrorHintsTest {
         "RESTORE|500|failed to read request body|Increase http_read_timeout",
         "RESTORE|403|no|\"sys/storage/raft/snapshot\" { capabilities = [\"update\"]",
         "RAFT_CONFIGURATION|403|permission denied, invalid token|run 'vault login' again",
-        "RESTORE|400|use the snapshot-force API|needs other unseal keys than this cluster",
+        "RESTORE|400|use the snapshot-force API|taken with different unseal keys",
         "RESTORE|400|a different autoseal key; use the snapshot-force API|can use its seal",
         "RAFT_CONFIGURATION|400|raft storage is not in use|storage is not Raft",
         "WRITE_SECRET|500|JSON object exceeds allowed entry count|max_json_object_entry_count",
         "JOIN|500|no|must reach the leader",
         "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true",
         "SNAPSHOT|500|no|Check the node",
-        "SNAPSHOT|504|no|Increase the time-out there",
+        "SNAPSHOT|504|no|Increase that timeout",
         "HEALTH|504|no|found no healthy node"
       })
   void errorGetsHint(VaultOperation operation, int status, String errors, String hint) {

@@ -105,7 +105,7 @@ final class LoginApiTest {
 
     assertThatThrownBy(() -> client.login(activeNode(node.address()), LOGIN))
         .is(PERMANENT)
-        .hasMessageContaining("answered " + status + ": 'invalid role or secret ID");
+        .hasMessageContaining("returned " + status + ": 'invalid role or secret ID");
     assertThat(node.requests(APPROLE)).hasSize(1);
   }
 
@@ -181,7 +181,7 @@ final class LoginApiTest {
                       List.of("refused: " + body, escapedAgain, htmlSafe.toJson(escapedAgain)))));
         });
     assertThatThrownBy(() -> client.login(activeNode(node.address()), login))
-        .hasMessageContaining("answered 400")
+        .hasMessageContaining("returned 400")
         .hasMessageNotContaining("nary");
   }
 
