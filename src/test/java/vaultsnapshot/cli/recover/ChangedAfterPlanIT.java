@@ -18,9 +18,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
@@ -69,7 +72,8 @@ final class ChangedAfterPlanIT {
     assertRefused("ca/");
 
     assertThat(api.get("ca/config/issuers").data().get("default")).isEqualTo(newer.getFirst());
-    assertThat(cli.out()).containsSubsequence("the roles that name it: roles/by-id", "[y/N]");
+    assertThat(cli.out())
+        .containsSubsequence("the roles that use the old ID: ca/roles/by-id", "[y/N]");
   }
 
   @Test
@@ -155,14 +159,15 @@ final class ChangedAfterPlanIT {
     takeSnapshot();
     api.delete("sys/auth/staff");
     cli.when(
-        "All other data stays",
+        "Downtime:",
         () -> api.call("POST", "sys/auth/staff", Optional.of(json("{'type': 'approle'}"))));
 
     assertRefused("auth/staff/");
 
     assertThat(api.get("sys/auth/staff").data().toString()).contains("approle");
-    recover("auth/staff/", "--dry-run");
-    assertThat(cli.out()).contains("replaces the present auth/staff/ (approle)");
+    recover("auth/staff/", "--dry-run", "--json");
+    assertThat(JsonPlan.parse(cli.out()).notes("auth/staff/"))
+        .contains(SideEffect.REPLACES_EMPTY_MOUNT.note("approle"));
   }
 
   @Test
@@ -172,7 +177,7 @@ final class ChangedAfterPlanIT {
     takeSnapshot();
     api.delete("auth/apps/role/mailer");
     cli.when(
-        "All other data stays",
+        "Downtime:",
         () -> {
           api.call(
               "POST",
@@ -184,8 +189,9 @@ final class ChangedAfterPlanIT {
 
     assertRefused("auth/apps/role/mailer");
 
-    recover("auth/apps/role/mailer", "--dry-run");
-    assertThat(cli.out()).contains("its engine is at auth/moved/ now");
+    recover("auth/apps/role/mailer", "--dry-run", "--json");
+    assertThat(JsonPlan.parse(cli.out()).notes("auth/apps/role/mailer"))
+        .contains(SideEffect.IN_MOVED_MOUNT.about(new FullPath("auth/moved/")));
   }
 
   private void takeSnapshot() throws IOException {

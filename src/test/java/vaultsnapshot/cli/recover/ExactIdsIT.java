@@ -16,8 +16,17 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.Authenticator;
 import vaultsnapshot.support.servers.IdToken;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -80,6 +89,13 @@ final class ExactIdsIT {
         group);
   }
 
+  private static void assertRefersTo(List<Note> notes, Problem problem, String path) {
+    assertThat(notes)
+        .filteredOn(note -> note.is(problem))
+        .flatMap(Note::paths)
+        .contains(new FullPath(path));
+  }
+
   @Test
   void mfaStaysOnAfterItsGroupWasReplaced() {
     String ann = person("ann", "{}");
@@ -93,19 +109,23 @@ final class ExactIdsIT {
     String enforcement = "identity/mfa/login-enforcement/staff";
     assertThat(vault.diff(before)).contains("~ identity/group/name/staff created again");
 
-    assertThat(output(vault.recover(before, enforcement, "--overwrite"), 3))
-        .contains(
-            "would lose a reference that works now", "also recover identity/group/name/staff");
-    assertThat(
-            output(vault.recover(before, "identity/group/name/staff", "--exact", "--overwrite"), 3))
-        .contains("these items stay and name it: " + enforcement);
+    String staff = "identity/group/name/staff";
+    assertRefersTo(
+        JsonPlan.of(vault.recover(before, enforcement, "--overwrite", "--json"), 3)
+            .notes(enforcement),
+        Problem.BREAKS_REFERENCE,
+        staff);
+    assertRefersTo(
+        JsonPlan.of(vault.recover(before, staff, "--exact", "--overwrite", "--json"), 3)
+            .notes(staff),
+        Problem.ID_IN_USE,
+        enforcement);
     assertThat(needsCode("ann")).isTrue();
 
-    assertThat(
-            output(
-                vault.recover(before, enforcement, "identity/group/name/staff", "--overwrite"), 0))
-        .containsSubsequence(
-            "identity/group/name/staff: created again", "with its old ID", "[pause]");
+    JsonPlan plan =
+        JsonPlan.of(vault.recover(before, enforcement, staff, "--overwrite", "--json"), 0);
+    assertThat(plan.codes(staff)).contains(SideEffect.RECREATED, SideEffect.ORIGINAL_ID);
+    assertThat(plan.flagged("pause")).contains(staff);
     assertThat(vault.id("group", "staff")).isEqualTo(group);
     assertThat(needsCode("ann")).isTrue();
     assertThat(phone.finish(vault.admin(), logIn("ann")).get("client_token").getAsString())
@@ -122,7 +142,7 @@ final class ExactIdsIT {
     private static String issuer;
     private static String serial;
     private static Result planWithoutTheMethod;
-    private static String printed;
+    private static JsonPlan plan;
 
     @BeforeAll
     static void deleteAndRecover() {
@@ -142,11 +162,12 @@ final class ExactIdsIT {
       Waiting.until("the restore", Duration.ofMinutes(1), () -> vault.has("kv/shared"));
 
       planWithoutTheMethod =
-          vault.recover(before, "identity/mfa/login-enforcement/bob", "--dry-run");
-      printed =
-          output(
+          vault.recover(before, "identity/mfa/login-enforcement/bob", "--dry-run", "--json");
+      plan =
+          JsonPlan.of(
               vault.recover(
                   before,
+                  "--json",
                   "identity/mfa/",
                   "identity/oidc/",
                   "ca/",
@@ -196,8 +217,12 @@ final class ExactIdsIT {
 
     @Test
     void planNamesTheMethodThatAnEnforcementNeeds() {
-      assertThat(output(planWithoutTheMethod, 3))
-          .contains("should work, and won't", "identity/mfa/method/" + method, "can't use that");
+      String enforcement = "identity/mfa/login-enforcement/bob";
+      JsonPlan incomplete = JsonPlan.of(planWithoutTheMethod, 3);
+
+      assertThat(incomplete.skipped(Category.NEEDS_REPAIR)).containsExactly(enforcement);
+      assertRefersTo(
+          incomplete.notes(enforcement), Problem.DEAD_REFERENCE, "identity/mfa/method/" + method);
     }
 
     @Test
@@ -214,7 +239,7 @@ final class ExactIdsIT {
 
     @Test
     void caComesBackWithItsIdAndItsRevocations() {
-      assertThat(printed).contains("lack the revocations and key versions from after the snapshot");
+      assertThat(plan.notices()).contains(Notice.WHOLE_MOUNTS.note());
       assertThat(vault.read("ca/config/issuers", "default")).isEqualTo(issuer);
       assertThat(vault.read("ca/cert/" + serial, "revocation_time")).isNotEqualTo("0");
     }
@@ -257,10 +282,13 @@ final class ExactIdsIT {
 
     // Without a pause too.
     assertThat(output(vault.recover(before, "identity/entity/name/mailer", "--overwrite"), 3))
-        .contains("also recover " + role + " with its old role ID")
+        .contains("also recover " + role + " with its original role ID")
         .doesNotContain(oldRoleId, newRoleId);
-    assertThat(output(vault.recover(before, role, "--overwrite", "--old-credentials"), 3))
-        .contains("these items stay and name it: identity/entity/name/mailer");
+    assertRefersTo(
+        JsonPlan.of(vault.recover(before, role, "--overwrite", "--old-credentials", "--json"), 3)
+            .notes(role),
+        Problem.ID_IN_USE,
+        "identity/entity/name/mailer");
     assertThat(
             vault.mayRead(
                 vault.logIn("auth/approle/login", "{'role_id':'%s'}", newRoleId), "kv/shared"))
@@ -286,7 +314,7 @@ final class ExactIdsIT {
     policy("own-folder", template.formatted(accessor));
 
     assertThat(output(vault.recover(before, "sys/policies/acl/own-folder", "--overwrite"), 3))
-        .contains("also recover auth/people/ as a whole");
+        .contains("also recover auth/people/ with --whole");
     assertThat(vault.read("sys/policies/acl/own-folder", "policy")).contains(accessor);
   }
 
@@ -312,8 +340,9 @@ final class ExactIdsIT {
     vault.delete("sub/root");
     vault.write("root/revoke", "{'serial_number':%s}", signed.get("serial_number"));
 
-    assertThat(output(vault.recover(before, "sub/issuer/" + issuer, "--exact"), 3))
-        .contains("root/ has revoked this CA");
+    JsonPlan plan =
+        JsonPlan.of(vault.recover(before, "sub/issuer/" + issuer, "--exact", "--json"), 3);
+    assertRefersTo(plan.notes("sub/issuer/" + issuer), Problem.REVOKED_BY_PARENT, "root/");
 
     assertThat(vault.read("sub/config/issuers", "default")).isEqualTo(issuer);
     vault.write("sub/issue/web", "{'common_name':'a'}");
@@ -337,7 +366,7 @@ final class ExactIdsIT {
     private static List<String> ciphertexts;
     private static Result planWithoutPause;
     private static Result declined;
-    private static String printed;
+    private static JsonPlan plan;
     private static List<String> left;
 
     @BeforeAll
@@ -357,7 +386,7 @@ final class ExactIdsIT {
       ciphertexts = List.of(first, encrypt());
       vault.write(KEY + "/config", "{'exportable':true,'min_decryption_version':2}");
 
-      planWithoutPause = vault.recover(before, KEY, "--dry-run");
+      planWithoutPause = vault.recover(before, KEY, "--dry-run", "--json");
       String[] arguments = {
         "recover",
         "--snapshot",
@@ -366,13 +395,14 @@ final class ExactIdsIT {
         "127.0.0.1",
         "--exact",
         "--overwrite",
+        "--json",
         "identity/entity/name/deleted",
         "identity/entity/name/merged",
         KEY
       };
       TestCommandLine cli = new TestCommandLine(vault.variables());
       declined = vault.run(cli, List.of("no"), arguments);
-      printed = output(vault.run(cli, List.of("yes"), arguments), 0);
+      plan = JsonPlan.of(vault.run(cli, List.of("yes"), arguments), 0);
       left = vault.diff(before);
     }
 
@@ -412,7 +442,9 @@ final class ExactIdsIT {
 
     @Test
     void deletedEntityReplacesTheOneThatALoginHasCreated() {
-      assertThat(printed).contains("which a login has created");
+      assertThat(plan.changes().keySet())
+          .flatMap(plan::codes)
+          .contains(SideEffect.DELETES_LOGIN_ENTITY);
       assertThat(logIn("deleted").get("entity_id").getAsString()).isEqualTo(deleted);
       assertThat(vault.has("identity/entity/id/" + fromLogin)).isFalse();
     }
@@ -425,17 +457,18 @@ final class ExactIdsIT {
 
     @Test
     void mergedEntityTakesItsAliasBack() {
-      assertThat(printed)
-          .contains("identity/entity/name/other: change aliases -auth/userpass/merged");
+      assertThat(plan.fields("identity/entity/name/other"))
+          .contains(new FieldDiff.Members("aliases", List.of("auth/userpass/merged"), List.of()));
       assertThat(logIn("merged").get("entity_id").getAsString()).isEqualTo(merged);
       assertThat(vault.id("entity", "other")).isEqualTo(other);
     }
 
     @Test
     void exportableGoesOffOnlyInAPause() {
-      assertThat(output(planWithoutPause, 3))
-          .contains("can't turn exportable off")
-          .doesNotContain("change exportable");
+      JsonPlan online = JsonPlan.of(planWithoutPause, 3);
+
+      assertThat(online.notes(KEY)).contains(Problem.NEEDS_EXACT.note("exportable"));
+      assertThat(online.fields(KEY)).map(FieldDiff::name).doesNotContain("exportable");
       assertThat(vault.read(KEY, "exportable")).isEqualTo("false");
     }
 
@@ -535,7 +568,7 @@ final class ExactIdsIT {
             "identity/entity/name/gone");
 
     assertThat(output(result, 3))
-        .contains("take away the policy admin", "vault token create -orphan")
+        .contains("would lose the policy admin", "vault token create -orphan")
         .doesNotContain("Pausing");
     String orphan =
         vault
@@ -589,7 +622,9 @@ final class ExactIdsIT {
 
     assertThat(vault.diff(before)).containsExactly("~ " + path + " max_trailing_logs 1000 -> 77");
     assertThat(output(vault.recover(before, "sys/", "--overwrite"), 0)).doesNotContain("autopilot");
-    assertThat(output(vault.recover(before, path, "--overwrite"), 0)).doesNotContain("pause");
+    assertThat(
+            JsonPlan.of(vault.recover(before, path, "--overwrite", "--json"), 0).flagged("pause"))
+        .isEmpty();
     assertThat(vault.read(path, "max_trailing_logs")).isEqualTo("1000");
   }
 
@@ -605,11 +640,14 @@ final class ExactIdsIT {
     vault.delete("queue/roles/app");
 
     // Released versions printed the role with its name in the storage.
-    assertThat(
-            output(
-                vault.recover(before, "queue/config/connection", "queue/role/app", "--overwrite"),
-                3))
-        .contains("its old password", "It keeps its present connection_uri");
+    JsonPlan plan =
+        JsonPlan.of(
+            vault.recover(
+                before, "queue/config/connection", "queue/role/app", "--overwrite", "--json"),
+            3);
+    assertThat(plan.notes("queue/config/connection"))
+        .contains(
+            Reason.KEPT_CREDENTIALS.note("password"), Problem.ACCOUNT_KEPT.note("connection_uri"));
 
     assertThat(vault.diff(before))
         .containsExactly("~ queue/config/connection connection_uri, password");
@@ -623,19 +661,20 @@ final class ExactIdsIT {
     vault.write("identity/entity/id/" + id, "{'name':'max-old'}");
     vault.identity("entity", "max", "{}");
 
-    assertThat(
-            output(
-                vault.recover(
-                    before, "identity/entity/name/max", "--exact", "--overwrite", "--dry-run"),
-                3))
-        .contains("Rename that one first");
+    Result result =
+        vault.recover(
+            before, "identity/entity/name/max", "--exact", "--overwrite", "--dry-run", "--json");
+
+    assertThat(JsonPlan.of(result, 3).codes("identity/entity/name/max"))
+        .contains(Problem.NAME_IN_USE);
   }
 
   @Test
   @Tag("openbao-only")
   void wholeHidesNoRefusal() {
-    assertThat(output(vault.recover(vault.snapshot(), "sys/audit/file", "--whole"), 3))
-        .contains("enable it yourself");
+    Result result = vault.recover(vault.snapshot(), "sys/audit/file", "--whole", "--json");
+
+    assertThat(JsonPlan.of(result, 3).codes("sys/audit/file")).contains(Reason.AUDIT_DEVICE);
   }
 
   @Test
@@ -664,7 +703,7 @@ final class ExactIdsIT {
                 });
 
     assertThat(output)
-        .containsSubsequence("these get new IDs", "Plan with a pause?", "with its old ID [pause]");
+        .containsSubsequence("new IDs", "Plan with a pause?", "[pause]", "with its original ID");
     assertThat(vault.id("group", "offered")).isEqualTo(id);
   }
 }

@@ -20,8 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.Waiting;
 
@@ -98,8 +104,8 @@ final class OneComparisonIT {
     vault.write("moved/data/mail", "{'data':{'password':'later'}}");
     Path line = Files.writeString(vault.file("moved.txt"), "~ apps/  path apps/ -> moved/");
 
-    assertThat(output(vault.recover(before, "--paths", line.toString(), "--overwrite"), 3))
-        .contains("another engine has its old path");
+    Result refused = vault.recover(before, "--paths", line.toString(), "--overwrite", "--json");
+    assertThat(JsonPlan.of(refused, 3).codes("apps/")).contains(Problem.MOUNT_PATH_TAKEN);
     vault.delete("sys/mounts/apps");
     output(vault.recover(before, "--paths", line.toString(), "--overwrite"), 0);
 
@@ -175,15 +181,17 @@ final class OneComparisonIT {
     String before = vault.snapshot();
     vault.delete("identity/entity/name/ann");
 
-    assertThat(output(vault.recover(before, "identity/"), 0))
-        .contains("joins these groups again: team", "add --exact");
+    JsonPlan plan = JsonPlan.of(vault.recover(before, "identity/", "--json"), 0);
+    assertThat(plan.notes("identity/entity/name/ann"))
+        .contains(SideEffect.JOINS_GROUPS.note("team"));
+    assertThat(plan.notices()).contains(Notice.EXACT_KEEPS_IDS.note());
 
     assertThat(Json.texts(vault.read("identity/group/name/team"), "member_entity_ids"))
         .containsExactly(vault.id("entity", "ann"));
     assertThat(vault.diff(before)).contains("~ identity/entity/name/ann created again");
-    assertThat(output(vault.recover(before, "identity/", "--overwrite"), 0))
-        .contains(
-            "identity/entity/name/ann: its old ID (it was created again", "Nothing was changed.");
+    JsonPlan repeated = JsonPlan.of(vault.recover(before, "identity/", "--overwrite", "--json"), 0);
+    assertThat(repeated.codes("identity/entity/name/ann")).contains(Omission.ID_OF_COPY);
+    assertThat(repeated.changes()).isEmpty();
   }
 
   @Test
@@ -197,8 +205,9 @@ final class OneComparisonIT {
 
     assertThat(vault.diff(before))
         .containsExactly("~ sys/mounts/upgraded/tune version 1 -> 2", "~ upgraded/changed data");
-    assertThat(output(vault.recover(before, "sys/mounts/upgraded/tune", "--overwrite"), 3))
-        .contains("Vault can't change that back");
+    Result refused = vault.recover(before, "sys/mounts/upgraded/tune", "--overwrite", "--json");
+    assertThat(JsonPlan.of(refused, 3).codes("sys/mounts/upgraded/tune"))
+        .contains(Problem.MOUNT_TYPE_CHANGED);
   }
 
   @Test
@@ -240,8 +249,9 @@ final class OneComparisonIT {
         .contains("own/app/config isn't in this snapshot", "Recovered own/config.")
         .doesNotContain("denied", "administrator");
 
-    assertThat(output(vault.recover(before, "own/config", "--overwrite"), 0))
-        .contains("own/config (the engine's settings): change max_versions from 3 to 0");
+    JsonPlan plan = JsonPlan.of(vault.recover(before, "own/config", "--overwrite", "--json"), 0);
+    assertThat(plan.codes("own/config")).contains(SideEffect.SHARED_PATH);
+    assertThat(plan.fields("own/config")).contains(new FieldDiff.Value("max_versions", "3", "0"));
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.support.Seed;
 
 final class PathListTest {
   @Test
@@ -81,6 +83,36 @@ final class PathListTest {
   @Test
   void eachPathThatDiffPrintsIsReadAgain() throws Exception {
     Random random = new Random(1);
+    for (int i = 0; i < 5_000; i++) {
+      String path = randomPath(random);
+      assertThat(
+              PathList.parse(
+                  "~ "
+                      + Printable.shellWord(path)
+                      + (random.nextBoolean() ? "  it's 'changed'" : "")))
+          .map(WantedPath::path)
+          .containsExactly(path);
+    }
+  }
+
+  @Test
+  void quotedPathsAtThePromptAreReadAgain() {
+    Random random = Seed.random();
+    for (int i = 0; i < 5_000; i++) {
+      List<String> paths =
+          Stream.generate(() -> randomPath(random)).limit(random.nextInt(5)).toList();
+      String space = List.of(" ", "  ", "\t").get(random.nextInt(3));
+      String margin = random.nextBoolean() ? space : "";
+      String answer =
+          paths.stream()
+              .map(Printable::shellWord)
+              .collect(Collectors.joining(space, margin, margin));
+
+      assertThat(PathList.words(answer)).as(answer).isEqualTo(paths);
+    }
+  }
+
+  private static String randomPath(Random random) {
     List<String> parts =
         List.of(
             "a",
@@ -100,19 +132,9 @@ final class PathListTest {
             "-",
             "\u2028",
             "\ud83d\udd11");
-    for (int i = 0; i < 5_000; i++) {
-      String path =
-          random
-              .ints(1 + random.nextInt(8), 0, parts.size())
-              .mapToObj(parts::get)
-              .collect(Collectors.joining());
-      assertThat(
-              PathList.parse(
-                  "~ "
-                      + Printable.shellWord(path)
-                      + (random.nextBoolean() ? "  it's 'changed'" : "")))
-          .map(WantedPath::path)
-          .containsExactly(path);
-    }
+    return random
+        .ints(1 + random.nextInt(8), 0, parts.size())
+        .mapToObj(parts::get)
+        .collect(Collectors.joining());
   }
 }

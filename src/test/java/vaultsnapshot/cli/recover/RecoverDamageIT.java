@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,12 +18,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.restore.StageTexts;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.restore.Stage;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.damage.Incident;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.servers.BaoApi;
@@ -64,6 +70,7 @@ final class RecoverDamageIT {
             "--snapshot",
             "before.snap",
             "--dry-run",
+            "--json",
             "auth/approle/",
             "auth/userpass/users/judy",
             "auth/approle/salt",
@@ -78,6 +85,7 @@ final class RecoverDamageIT {
               "--snapshot",
               "before.snap",
               "--overwrite",
+              "--json",
               "--paths",
               "undo.txt",
               "--confirm",
@@ -161,35 +169,37 @@ final class RecoverDamageIT {
 
   @Test
   void withoutOverwriteOnlyMissingItemsArePlanned() {
-    assertThat(planWithoutOverwrite.out())
-        .containsSubsequence(
-            "Changes who has access",
-            "\n  auth/approle/role/mailer: comes back",
-            "with its secret IDs (3)",
-            "[pause]\n",
-            "add --overwrite: 1\n  auth/approle/role/web");
-    assertThat(planWithoutOverwrite.err())
-        .contains(
-            "Not recovered: 4",
-            "It was created again",
-            "judy\n    It has another value",
-            "It is a salt",
-            "An audit device");
+    JsonPlan plan = JsonPlan.of(planWithoutOverwrite, ExitCode.FAILED);
+    String mailer = "auth/approle/role/mailer";
+
+    assertThat(plan.changes()).containsEntry(mailer, "create");
+    assertThat(plan.flagged("access")).contains(mailer);
+    assertThat(plan.flagged("pause")).contains(mailer);
+    assertThat(plan.notes(mailer)).contains(SideEffect.WITH_SECRET_IDS.note(3));
+    assertThat(plan.skipped(Category.KEPT)).containsExactly("auth/approle/role/web");
+    assertThat(plan.skipped(Category.FAILED)).hasSize(4);
+    assertThat(plan.codes("transit/keys/again")).contains(Problem.DIFFERENT_KEY);
+    assertThat(plan.codes("auth/userpass/users/judy")).contains(Problem.NEEDS_OVERWRITE);
+    assertThat(plan.codes("auth/approle/salt")).contains(Reason.FIXED_RECORD);
+    assertThat(plan.codes("sys/audit/file")).contains(Reason.AUDIT_DEVICE);
   }
 
   @Test
   void onePauseLosesNoWrite() {
-    assertThat(recovered.out()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
+    assertThat(recovered.err()).containsOnlyOnce(StageTexts.stage(Stage.PAUSING));
     client.assertNothingIsLost(admin);
   }
 
   @Test
   void planNamesSideEffects() {
-    assertThat(recovered.out())
-        .contains(
-            "move it back from elsewhere/",
-            "database/static-roles/fixed: its password is rotated afterwards [pause]",
-            ", which a login has created");
+    JsonPlan plan = JsonPlan.of(recovered, 0);
+
+    assertThat(plan.changes().keySet())
+        .flatMap(plan::notes)
+        .contains(SideEffect.MOVES_MOUNT.about(new FullPath("elsewhere/")))
+        .anyMatch(note -> note.is(SideEffect.DELETES_LOGIN_ENTITY));
+    assertThat(plan.codes("database/static-roles/fixed")).contains(SideEffect.ROTATES_PASSWORD);
+    assertThat(plan.flagged("pause")).contains("database/static-roles/fixed");
   }
 
   @Test
@@ -207,43 +217,33 @@ final class RecoverDamageIT {
 
   @Test
   void afterwardsOnlyAdditionsAndWhatThePlanNamedDiffer() {
-    Map<String, String> expected = new HashMap<>();
-    for (String namespace : namespaces) {
-      Map.of(
-              "auth/approle/role/renamed",
-              "its old role_id",
-              "auth/approle/role/locked-out",
-              "its old secret IDs",
-              "auth/userpass/users/heidi",
-              "its old password",
-              "database/config/other",
-              "its old password",
-              "transit/keys/signing-ecdsa-p256",
-              "its old latest_version",
-              "kv2/victim/burnt",
-              "its destroyed versions [1]",
-              "auth/approle/role/again",
-              "its old role_id",
-              "identity/oidc/key/again",
-              "its old",
-              "replaced/",
-              "")
-          .forEach((path, remark) -> expected.put(namespace + path, remark));
-      // A version of KV is written again, with a new number and time.
-      Stream.of("new", "gone", "hidden", "again")
-          .forEach(name -> expected.put(namespace + "kv2/victim/" + name, ""));
-    }
-    expected.put("database/config/postgresql", "its old password");
+    Map<String, Note> expected =
+        Map.of(
+            "auth/approle/role/renamed", Reason.KEPT_CREDENTIALS.note("role_id"),
+            "auth/approle/role/locked-out", Reason.KEPT_CREDENTIALS.note("secret IDs"),
+            "auth/userpass/users/heidi", Reason.KEPT_CREDENTIALS.note("password"),
+            "database/config/other", Reason.KEPT_CREDENTIALS.note("password"),
+            "database/config/postgresql", Reason.KEPT_CREDENTIALS.note("password"),
+            "transit/keys/signing-ecdsa-p256", Reason.KEPT_CREDENTIALS.note("latest_version"),
+            "kv2/victim/burnt", Reason.DESTROYED_VERSIONS.note(1),
+            "auth/approle/role/again", Reason.KEPT_CREDENTIALS.note("role_id"),
+            "identity/oidc/key/again", Reason.KEPT_CREDENTIALS.note());
+    JsonPlan plan = JsonPlan.of(recovered, 0);
 
-    String plan = recovered.out().substring(0, recovered.out().indexOf("[y/N]"));
-    assertThat(left)
-        .allSatisfy(line -> {
-          String path = line.split(" +", -1)[1];
-          assertThat(expected).as(line).containsKey(path);
-          assertThat(plan)
-              .contains(
-                  "  " + path + (expected.get(path).isEmpty() ? "" : ": " + expected.get(path)));
-        });
+    for (String line : left) {
+      String path = line.split(" +", -1)[1];
+      String item = path.replaceFirst("^team/child/", "");
+      // A version of KV is written again, with a new number and time.
+      if (item.matches("replaced/|kv2/victim/(new|gone|hidden|again)")) {
+        assertThat(plan.changes().keySet()).as(line).anyMatch(changed -> changed.startsWith(path));
+      } else {
+        assertThat(expected).as(line).containsKey(item);
+        Note wanted = expected.get(item);
+        assertThat(plan.notes(path))
+            .as(line)
+            .anyMatch(note -> note.is(wanted.code()) && note.values().containsAll(wanted.values()));
+      }
+    }
   }
 
   /** A transit key that was created again is refused, as the plan without --overwrite shows. */
@@ -316,6 +316,7 @@ final class RecoverDamageIT {
             "before.snap",
             "--overwrite",
             "--old-credentials",
+            "--json",
             "--confirm",
             "127.0.0.1",
             "auth/approle/role/renamed",
@@ -324,11 +325,8 @@ final class RecoverDamageIT {
             "transit/keys/signing-ecdsa-p256",
             "database/static-roles/fixed");
 
-    assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(result.out())
-        .containsSubsequence(
-            "database/static-roles/fixed: bring back the snapshot's",
-            "its password is rotated afterwards");
+    assertThat(JsonPlan.of(result, 0).codes("database/static-roles/fixed"))
+        .contains(SideEffect.REPLACES_CREDENTIALS, SideEffect.ROTATES_PASSWORD);
     assertThat(logsIn(admin, "renamed", 0)).isTrue();
     assertThat(logsIn(admin, "new", 0)).isFalse();
     assertThat(List.of(0, 1, 2)).allMatch(number -> logsIn(admin, "locked-out", number));
@@ -414,7 +412,7 @@ final class RecoverDamageIT {
     admin.delete("auth/approle/role/lost");
     admin.post("auth/approle/role/taker", Json.of("role_id", "taken"));
 
-    assertRefused(snapshot, "auth/approle/role/lost", "Another role has its role ID");
+    assertRefused(snapshot, "auth/approle/role/lost", "A different role now has its role ID");
   }
 
   @Test
@@ -425,15 +423,15 @@ final class RecoverDamageIT {
     admin.delete("sys/auth/guests");
     new BaoSetup(admin).enableAuth("userpass", "guests");
 
-    assertRefused(snapshot, "auth/guests/users/pat", "recover --whole auth/guests/");
+    assertRefused(snapshot, "auth/guests/users/pat", "recover auth/guests/ --whole");
   }
 
   private static void assertRefused(String snapshot, String path, String reason) {
     Result result = run("recover", "--snapshot", snapshot, path);
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(result.err()).contains(reason);
-    assertThat(result.out()).contains("Nothing was changed.");
+    assertThat(result.err()).contains(reason, "Nothing was changed.");
+    assertThat(result.out()).doesNotContain("Apply?");
   }
 
   private static boolean logsIn(BaoApi api, String role, int secretId) {

@@ -26,9 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Omission;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.Waiting;
@@ -71,11 +81,11 @@ final class RecoverEnginesIT {
 
     assertThat(cli.out())
         .as(cli.err())
-        .contains("Write transit/keys/payments to", "Recovered transit/keys/payments.");
+        .containsSubsequence("transit/keys/payments", "Apply?", "Recovered transit/keys/payments.");
     assertThat(decrypt("transit", "payments", first)).isEqualTo("first");
     assertThat(decrypt("transit", "payments", second)).isEqualTo("second");
-    assertThat(recover("transit/", file, "")).isZero();
-    assertThat(cli.out()).contains("Already as in the snapshot: 2");
+    assertThat(recover("transit/", file, "", "--json")).isZero();
+    assertThat(plan().unchanged()).isEqualTo(2);
   }
 
   @Test
@@ -93,7 +103,7 @@ final class RecoverEnginesIT {
     String newest = encrypt("taken", "payments", "newest");
 
     recover("taken/keys/payments", file, "yes", "--overwrite");
-    assertThat(cli.err()).contains("another key with this name", "with --to");
+    assertThat(cli.err()).contains("a different key with this name", "with --to");
     assertThat(decrypt("taken", "payments", newest)).isEqualTo("newest");
 
     recover("taken/keys/payments", file, "yes", "--to", "taken/keys/payments-old");
@@ -109,9 +119,10 @@ final class RecoverEnginesIT {
     api.post("raised/keys/a/rotate");
     api.post("raised/keys/a/config", json("{'min_decryption_version': 2}"));
 
-    assertThat(recover("raised/keys/a", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("raised/keys/a", file, "yes", "--json")).as(cli::err).isZero();
 
-    assertThat(cli.out()).contains("change min_decryption_version");
+    assertThat(plan().fields("raised/keys/a"))
+        .contains(new FieldDiff.Value("min_decryption_version", "2", "1"));
     assertThat(api.post("raised/decrypt/a", ciphertext).data())
         .isEqualTo(json("{'plaintext': 'aGk='}"));
   }
@@ -141,10 +152,9 @@ final class RecoverEnginesIT {
         Duration.ofSeconds(30),
         () -> api.statusOf("upgraded/data/number").equals(Optional.of(200)));
     api.post("upgraded/metadata/text", json("{'delete_version_after': '1h'}"));
-    assertThat(recover("upgraded/", file, "yes")).as(cli::err).isZero();
-    assertThat(cli.out())
-        .contains("upgraded/text: Vault will delete it after 1h")
-        .doesNotContain("upgraded/number");
+    assertThat(recover("upgraded/", file, "yes", "--json")).as(cli::err).isZero();
+    assertThat(plan().notes("upgraded/text")).contains(SideEffect.DELETED_AFTER.note("1h0m0s"));
+    assertThat(cli.out()).doesNotContain("upgraded/number");
     assertThat(api.get("upgraded/data/text").data().get("data"))
         .isEqualTo(json("{'password': 'old'}"));
   }
@@ -158,17 +168,15 @@ final class RecoverEnginesIT {
     api.post("expiry/data/app", json("{'data': {'password': 'wrong'}}"));
     api.post("expiry/config", json("{'delete_version_after': '2h'}"));
 
-    assertThat(recover("expiry/app", file, "yes")).as(cli::err).isZero();
+    assertThat(recover("expiry/app", file, "yes", "--json")).as(cli::err).isZero();
 
-    assertThat(cli.out())
-        .containsSubsequence(
-            "change delete_version_after", "Vault will delete it after 2h", "[y/N]");
+    assertThat(plan().fields("expiry/app")).map(FieldDiff::name).contains("delete_version_after");
+    assertThat(plan().notes("expiry/app")).contains(SideEffect.DELETED_AFTER.note("2h0m0s"));
     assertThat(api.get("expiry/metadata/app").data().get("delete_version_after").getAsString())
         .isEqualTo("0s");
 
-    recover("expiry/app", file);
-    assertThat(cli.out())
-        .contains("will delete them: 1\n  expiry/app: Vault will delete the current version at");
+    recover("expiry/app", file, "--json");
+    assertThat(plan().codes("expiry/app")).contains(Omission.SCHEDULED_DELETION);
 
     api.post("expiry/config", json("{'delete_version_after': '0s'}"));
     assertThat(recover("expiry/app", file, "yes")).as(cli::err).isZero();
@@ -189,7 +197,7 @@ final class RecoverEnginesIT {
 
     assertThat(recover("pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.err()).contains("pending/key/ca", "without its name");
+    assertThat(cli.err()).contains("pending/key/ca", "but unnamed");
     assertThat(api.list("pending/keys"))
         .map(id -> api.get("pending/key/" + id).data().get("subject_key_id").getAsString())
         .hasSize(2)
@@ -210,10 +218,10 @@ final class RecoverEnginesIT {
     api.post("shortlived/config", json("{'delete_version_after': '1h'}"));
     api.delete("shortlived/metadata/app");
 
-    recover("shortlived/", file, "yes");
-    assertThat(cli.out())
-        .containsSubsequence(
-            "Recovered", "add --overwrite: 1", "shortlived/app: Vault will delete");
+    recover("shortlived/", file, "yes", "--json");
+    assertThat(plan().written()).containsExactly("shortlived/app");
+    assertThat(plan().skipped(Category.KEPT)).hasSize(1);
+    assertThat(plan().codes("shortlived/app")).contains(Omission.SCHEDULED_DELETION);
 
     assertThat(recover("shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("shortlived/data/app").data().toString()).contains("\"deletion_time\":\"\"");
@@ -236,10 +244,11 @@ final class RecoverEnginesIT {
     assertThat(api.list("again/issuers")).hasSize(1);
 
     api.post("again/issuer/root", json("{'issuer_name': 'new'}"));
-    assertThat(recover("again/", file, "yes")).as(cli::err).isZero();
-    assertThat(cli.out())
-        .containsSubsequence(
-            "Recovered", "are valid again", "again/config/issuers: another CA is the default");
+    assertThat(recover("again/", file, "yes", "--json")).as(cli::err).isZero();
+    assertThat(plan().written()).contains("again/issuer/root");
+    assertThat(plan().notices()).contains(Notice.WITHOUT_PKI_HISTORY.about(new FullPath("again/")));
+    assertThat(plan().codes("again/config/issuers"))
+        .contains(Omission.DIFFERS, SideEffect.SETS_DEFAULT_ISSUER);
 
     assertThat(recover("again/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("again/cert/ca").data().get("certificate")).isEqualTo(original);
@@ -257,12 +266,12 @@ final class RecoverEnginesIT {
     api.delete("lone/root");
     api.delete("lone/roles/web");
 
-    recover("lone/", file, "no", "--exclude", "lone/issuer/root");
-    assertThat(cli.out()).contains("Also recover lone/issuer/root");
+    Note missingCa = Omission.ISSUER_NOT_RECOVERED.about(new FullPath("lone/issuer/root"));
+    recover("lone/", file, "no", "--exclude", "lone/issuer/root", "--json");
+    assertThat(plan().notes("lone/roles/web")).contains(missingCa);
 
-    assertThat(recover("lone/roles/web", file, "yes")).as(cli::err).isZero();
-    assertThat(cli.out())
-        .containsSubsequence("Also recover lone/issuer/root", "[y/N]", "Also recover");
+    assertThat(recover("lone/roles/web", file, "yes", "--json")).as(cli::err).isZero();
+    assertThat(plan().notes("lone/roles/web")).contains(missingCa);
 
     assertThat(recover("lone/", file, "yes")).as(cli::err).isZero();
     assertThat(cli.out()).doesNotContain("roles/web");
@@ -297,22 +306,16 @@ final class RecoverEnginesIT {
                 "sys/policies/",
                 "identity/",
                 "--overwrite",
+                "--json",
                 "--snapshot",
                 file))
         .as(cli::err)
         .isZero();
 
-    assertThat(cli.out())
-        .containsSubsequence(
-            "Not compared",
-            "  gaps/config/acme\n",
-            "  identity/mfa/method/\n",
-            "  identity/oidc/key/\n",
-            "Missing in Vault",
-            "  gaps/config/issuers\n",
-            "[y/N]",
-            "Not compared")
-        .doesNotContain("[pause]");
+    assertThat(List.of("gaps/config/acme", "identity/mfa/method/", "identity/oidc/key/"))
+        .allSatisfy(path -> assertThat(plan().codes(path)).containsExactly(Omission.UNCOMPARED));
+    assertThat(plan().changes()).containsEntry("gaps/config/issuers", "create");
+    assertThat(plan().flagged("pause")).isEmpty();
     assertThat(api.list("sys/policies/password")).contains("gaps");
     assertThat(Json.texts(api.get("gaps/config/urls").data(), "ocsp_servers")).hasSize(1);
   }
@@ -325,9 +328,18 @@ final class RecoverEnginesIT {
     api.post("identity/mfa/method/totp", json("{'issuer': 'typed'}"));
     String file = snapshot("typed");
 
-    cli.run(answers(), "recover", "identity/", "identity/oidc/", "--dry-run", "--snapshot", file);
+    cli.run(
+        answers(),
+        "recover",
+        "identity/",
+        "identity/oidc/",
+        "--dry-run",
+        "--snapshot",
+        file,
+        "--json");
 
-    assertThat(cli.out()).contains("identity/mfa/method/").doesNotContain("identity/oidc/key/");
+    assertThat(plan().codes("identity/mfa/method/")).containsExactly(Omission.UNCOMPARED);
+    assertThat(cli.out()).doesNotContain("identity/oidc/key/");
   }
 
   @Test
@@ -376,9 +388,10 @@ final class RecoverEnginesIT {
     api.post("limited/metadata/app", json("{'max_versions': 9}"));
     List.of(1, 2).forEach(_ -> api.post("limited/data/app", json("{'data': {'password': 'new'}}")));
 
-    recover("limited/app", file, "no");
+    recover("limited/app", file, "no", "--json");
 
-    assertThat(cli.out()).containsSubsequence("destroys older versions", "[y/N]");
+    assertThat(plan().codes("limited/app")).contains(SideEffect.DESTROYS_VERSIONS);
+    assertThat(plan().status()).isEqualTo("cancelled");
   }
 
   @Test
@@ -393,10 +406,10 @@ final class RecoverEnginesIT {
     assertThat(recover("acme/", file, "", "--exact")).as(cli::err).isZero();
 
     api.delete(record);
-    assertThat(recover("acme/", file, "", "--exact")).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("acme/acme/future", "unrecognized record");
-    assertThat(recover("acme/acme/", file, "")).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("no item that can come back alone");
+    assertThat(recover("acme/", file, "", "--exact", "--json")).isEqualTo(ExitCode.FAILED);
+    assertThat(plan().codes("acme/acme/future")).contains(Reason.FIXED_RECORD);
+    assertThat(recover("acme/acme/", file, "", "--json")).isEqualTo(ExitCode.FAILED);
+    assertThat(plan().codes("acme/acme/")).contains(Problem.NO_SINGLE_ITEMS);
   }
 
   @Test
@@ -441,13 +454,15 @@ final class RecoverEnginesIT {
     api.delete("sys/mounts/absent");
     api.delete("sys/mounts/wanted");
 
-    assertThat(cli.run(answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file))
+    assertThat(
+            cli.run(
+                answers("yes"), "recover", "absent/app/", "wanted/", "--snapshot", file, "--json"))
         .isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.err()).contains("absent/app/ has 1 secret, and each was deleted before");
+    assertThat(plan().notes("absent/app/")).contains(Problem.ONLY_DELETED_SECRETS.note(1));
     assertThat(api.get("sys/mounts").data().keySet()).contains("wanted/").doesNotContain("absent/");
-    assertThat(cli.out())
-        .contains("Recovered 2 entries.\nwanted/ comes back without the older versions");
+    assertThat(plan().written()).hasSize(2);
+    assertThat(plan().notices()).contains(Notice.WITHOUT_KV_HISTORY.about(new FullPath("wanted/")));
   }
 
   @Test
@@ -532,13 +547,16 @@ final class RecoverEnginesIT {
     String file = snapshot("pki");
     api.delete("sys/mounts/pki");
 
-    assertThat(recover("pki", file, "yes")).isZero();
-    assertThat(cli.out())
-        .as(cli.err())
-        .contains("vault secrets enable -path=pki -max-lease-ttl=315360000s pki")
+    assertThat(recover("pki", file, "yes", "--json")).isZero();
+    assertThat(plan().notices())
         .contains(
-            "  pki/issuer/new: comes back\n  pki/issuer/old: comes back\n",
-            "list of revoked certificates");
+            Notice.ENABLES_ENGINE.about(
+                new FullPath("pki/"),
+                "vault secrets enable -path=pki -max-lease-ttl=315360000s pki"),
+            Notice.WITHOUT_PKI_HISTORY.about(new FullPath("pki/")));
+    assertThat(plan().changes())
+        .containsEntry("pki/issuer/new", "create")
+        .containsEntry("pki/issuer/old", "create");
 
     api.post(
         "pki/roles/apps", json("{'allow_any_name': true, 'key_type': 'ec', 'max_ttl': '8760h'}"));
@@ -550,8 +568,9 @@ final class RecoverEnginesIT {
         List.of("usage", "leaf_not_after_behavior", "issuing_certificates", "issuer_name")) {
       assertThat(after.get(name)).isEqualTo(before.get(name));
     }
-    recover("pki/", file);
-    assertThat(cli.out()).doesNotContain("Missing").contains("Already as in the snapshot: 7");
+    recover("pki/", file, "--json");
+    assertThat(plan().changes()).isEmpty();
+    assertThat(plan().unchanged()).isEqualTo(7);
   }
 
   @Test
@@ -612,9 +631,9 @@ final class RecoverEnginesIT {
     api.delete(POLICIES + "team/apps");
     api.post(POLICIES + "changed", Json.of("policy", "# none"));
 
-    recover(POLICIES, file, "yes");
+    recover(POLICIES, file, "yes", "--json");
 
-    assertThat(cli.out()).as(cli.err()).contains("\n  sys/policies/acl/team/apps: comes back");
+    assertThat(plan().changes()).as(cli.err()).containsEntry(POLICIES + "team/apps", "create");
     assertThat(policy("team/apps")).isEqualTo(POLICY);
     assertThat(policy("changed")).isEqualTo("# none");
   }
@@ -646,7 +665,8 @@ final class RecoverEnginesIT {
     recover(POLICIES + "absent", snapshotWithPolicies("present"), "yes");
 
     assertThat(cli.err())
-        .contains("sys/policies/acl/absent isn't in this snapshot. The snapshot has: ");
+        .containsSubsequence(
+            "sys/policies/acl/absent isn't in this snapshot.", "The snapshot has: ");
   }
 
   private static String snapshotWithPolicies(String... names) {
@@ -695,7 +715,7 @@ final class RecoverEnginesIT {
 
     assertThat(cli.err())
         .containsAnyOf("If your token has expired", "The token has expired")
-        .doesNotContain("Snapshot:");
+        .doesNotContain("Reading ");
   }
 
   @Test
@@ -725,13 +745,15 @@ final class RecoverEnginesIT {
     Map<String, String> variables = new HashMap<>(variables());
     variables.put("VAULT_TOKEN", token);
     cli = new TestCommandLine(variables);
-    assertThat(recover("partly/", file, "yes")).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.out())
-        .contains("Not recovered: 1\n  partly/hidden\n", "Write 2 entries to")
-        .contains("Recovered 1 of 2 entries.");
-    assertThat(cli.err())
-        .contains("Not recovered: 2", "  partly/hidden\n", "  partly/readonly\n")
-        .contains("permission denied");
+    assertThat(recover("partly/", file, "yes", "--json")).isEqualTo(ExitCode.FAILED);
+    assertThat(Json.objects(plan().json(), "skipped"))
+        .filteredOn(skip -> skip.get("category").getAsString().equals("failed"))
+        .map(skip -> skip.get("path").getAsString())
+        .containsExactly("partly/hidden");
+    assertThat(plan().changes()).containsOnlyKeys("partly/free", "partly/readonly");
+    assertThat(plan().written()).containsExactly("partly/free");
+    assertThat(plan().skipped(Category.FAILED)).containsExactly("partly/hidden", "partly/readonly");
+    assertThat(cli.err()).contains("partly/hidden", "partly/readonly", "permission denied");
     assertThat(api.get("partly/free").data()).isEqualTo(json("{'password': 'old'}"));
   }
 
@@ -750,18 +772,22 @@ final class RecoverEnginesIT {
       api.post("meta/data/" + name, json("{'data': {'password': 'old'}}"));
     }
 
-    recover("meta/a", file, "yes");
-    assertThat(cli.out()).contains("  meta/a: created again, change custom_metadata\n");
-    recover("meta/", file, "yes", "--overwrite");
-    assertThat(cli.out())
-        .contains(
-            "replaced: 1\n  meta/b: created again, change custom_metadata\n",
-            "Already as in the snapshot: 3");
+    recover("meta/a", file, "yes", "--json");
+    assertOnlyMetadataChanges("meta/a");
+    recover("meta/", file, "yes", "--overwrite", "--json");
+    assertOnlyMetadataChanges("meta/b");
+    assertThat(plan().unchanged()).isEqualTo(3);
     for (String name : List.of("a", "b")) {
       JsonObject live = api.get("meta/metadata/" + name).data();
       assertThat(live.getAsJsonObject("custom_metadata")).hasToString("{\"owner\":\"team\"}");
       assertThat(live.get("current_version").getAsInt()).as("no new version").isEqualTo(1);
     }
+  }
+
+  private void assertOnlyMetadataChanges(String path) {
+    assertThat(plan().changes()).containsOnlyKeys(path);
+    assertThat(plan().codes(path)).containsExactly(SideEffect.RECREATED);
+    assertThat(plan().fields(path)).map(FieldDiff::name).containsExactly("custom_metadata");
   }
 
   @Test
@@ -803,15 +829,15 @@ final class RecoverEnginesIT {
   void targetWithAPartOfTheApisPathIsRefused() {
     recover("target/app", snapshotWithASecret("target", "app"), "yes", "--to", "target/data/other");
 
-    assertThat(cli.err()).contains("a part of the API's path. Type target/other.");
+    assertThat(cli.err()).contains("without data/ or metadata/. Use target/other.");
   }
 
   @Test
   @Tag("openbao-only")
   void ownEngineAsTheTargetMeansTheSamePath() {
-    recover("own/app", snapshotWithASecret("own", "app"), "yes", "--to", "own");
+    recover("own/app", snapshotWithASecret("own", "app"), "yes", "--to", "own", "--json");
 
-    assertThat(cli.out()).contains("Already as in the snapshot: 1");
+    assertThat(plan().unchanged()).isEqualTo(1);
   }
 
   @Test
@@ -831,9 +857,9 @@ final class RecoverEnginesIT {
     api.post("single/metadata/app", json("{'max_versions': 10}"));
     api.post("single/data/app", json("{'data': {'password': 'new'}}"));
 
-    recover("single/app", file, "yes");
+    recover("single/app", file, "yes", "--json");
 
-    assertThat(cli.out() + cli.err()).contains("Vault keeps no old version");
+    assertThat(plan().codes("single/app")).contains(Problem.NEEDS_OVERWRITE);
   }
 
   @Test
@@ -854,7 +880,7 @@ final class RecoverEnginesIT {
 
     recover("named-ca/issuer/root", snapshot("named-ca"), "yes", "--to", "named-ca/issuer/old");
 
-    assertThat(cli.err()).contains("keeps its name");
+    assertThat(cli.err()).contains("can't be renamed");
   }
 
   @Test
@@ -935,6 +961,11 @@ final class RecoverEnginesIT {
         answers(answers.toArray(String[]::new)),
         Stream.concat(Stream.of("recover", path, "--snapshot", file), options)
             .toArray(String[]::new));
+  }
+
+  /** Returns the output of the last run, which needs {@code --json}. */
+  private JsonPlan plan() {
+    return JsonPlan.parse(cli.out());
   }
 
   private static String snapshot(String name) {

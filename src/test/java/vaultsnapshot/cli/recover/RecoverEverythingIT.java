@@ -16,8 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.everything.Difference;
 import vaultsnapshot.support.everything.Everything;
 import vaultsnapshot.support.servers.BaoAnswer;
@@ -64,7 +69,7 @@ final class RecoverEverythingIT {
       Result result = recover(presentKeys, "--whole " + String.join(" ", paths));
       // That connection leads nowhere.
       assertThat(result.err().lines())
-          .allMatch(line -> line.matches("Snapshot: .*|database/config/special can't connect.*"));
+          .allMatch(line -> line.matches("Reading .*|database/config/special can't connect.*"));
       client.assertNothingIsLost(admin);
     }
 
@@ -101,13 +106,18 @@ final class RecoverEverythingIT {
 
     List<String> oldKeys = vault.keys();
     Result result =
-        recover(List.of(oldKeys.get(0), oldKeys.get(1), "yes"), String.join(" ", paths));
+        recover(
+            List.of(oldKeys.get(0), oldKeys.get(1), "yes"), "--json " + String.join(" ", paths));
 
-    assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(result.out())
-        .contains("kv2/empty: Vault will delete it after 8760h", "  kv2/without-versions\n")
-        .containsSubsequence(
-            "Recovered", "older versions", "were deleted at that time", "IDs", "wrapping key");
+    JsonPlan plan = JsonPlan.of(result, 0);
+    assertThat(plan.notes("kv2/empty")).contains(SideEffect.DELETED_AFTER.note("8760h0m0s"));
+    assertThat(plan.codes("kv2/without-versions")).contains(Reason.ALREADY_DELETED);
+    assertThat(plan.notices())
+        .contains(
+            Notice.WITHOUT_KV_HISTORY.about(new FullPath("kv2/")),
+            Notice.WITHOUT_PKI_HISTORY.about(new FullPath("pki/")),
+            Notice.WITHOUT_WRAPPING_KEY.about(new FullPath("transit/")));
+    assertThat(result.err()).contains("Recovered");
     assertThat(everything.differences(vault.admin(), paths))
         .filteredOn(difference ->
             !withoutIdsAndTimes(difference.expected())

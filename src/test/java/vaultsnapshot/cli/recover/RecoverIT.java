@@ -34,9 +34,15 @@ import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
 import vaultsnapshot.cli.FakeKms;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OpenableSnapshots;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
@@ -62,6 +68,9 @@ final class RecoverIT {
       List.of("a", "a/b", "team ü/密码", "c?d#e%20", "f'g", "h", "h/i", "j", "k", "l");
 
   private static final List<String> LOST = List.of("a/one", "a/deep/w%C3%B6rt%20%27x%27");
+
+  private static final FieldDiff CHANGED_PASSWORD =
+      new FieldDiff.Sensitive("password", FieldDiff.Edit.CHANGE);
 
   @TempDir private static Path folder;
   private static LocalCluster openBao;
@@ -208,8 +217,13 @@ final class RecoverIT {
           "live/metadata/app/tuned",
           Json.of("max_versions", 3, "custom_metadata", Json.of("a", "b")));
 
-      assertThat(cli.answer(answers("yes"), "recover", "live/app/tuned").out())
-          .contains("change max_versions", "change custom_metadata", "Recovered");
+      JsonPlan plan =
+          JsonPlan.of(cli.answer(answers("yes"), "recover", "live/app/tuned", "--json"), 0);
+
+      assertThat(plan.fields("live/app/tuned"))
+          .map(FieldDiff::name)
+          .contains("max_versions", "custom_metadata");
+      assertThat(plan.written()).containsExactly("live/app/tuned");
     }
 
     @Test
@@ -225,17 +239,19 @@ final class RecoverIT {
       api.delete("live/metadata/app/destroyed");
       write(api, "live/data/app/destroyed", "wrong");
 
-      Result recovered = cli.answer(answers("yes"), "recover", "live/app/destroyed");
+      Result recovered = cli.answer(answers("yes"), "recover", "live/app/destroyed", "--json");
 
-      assertThat(recovered.exitCode()).as(recovered.err()).isZero();
-      assertThat(recovered.out())
-          .contains(
-              "change password", "vault kv rollback -version=1 live/app/destroyed", "Recovered")
-          .doesNotContain("old", "wrong");
+      JsonPlan plan = JsonPlan.of(recovered, 0);
+      assertThat(plan.fields("live/app/destroyed")).containsExactly(CHANGED_PASSWORD);
+      assertThat(plan.notes("live/app/destroyed")).contains(SideEffect.KEEPS_VERSION.note(1));
+      assertThat(plan.written()).containsExactly("live/app/destroyed");
+      assertThat(recovered.out() + recovered.err()).doesNotContain("old", "wrong");
       assertThat(api.get("live/data/app/destroyed").data().getAsJsonObject("data"))
           .hasToString("{\"password\":\"old\"}");
-      assertThat(cli.answer(answers("yes"), "recover", "live/app/destroyed").out())
-          .contains("Already as in the snapshot: 1", "Nothing was changed.");
+      JsonPlan repeated =
+          JsonPlan.of(cli.answer(answers("yes"), "recover", "live/app/destroyed", "--json"), 0);
+      assertThat(repeated.unchanged()).isEqualTo(1);
+      assertThat(repeated.changes()).isEmpty();
     }
   }
 
@@ -265,12 +281,12 @@ final class RecoverIT {
         .contains(
             "Search 5 older snapshots (",
             "), the newest first? [y/N]",
-            "Compared with the snapshot of ",
+            "Snapshot: ",
             "Recovered lost/app.");
     assertThat(recovered.err())
         .contains("lost/app isn't in this snapshot", "Searching snapshot 3 of 5.")
         .endsWith(
-            "Snapshot: s3://%s/lost/20261103T000000Z.snap\n"
+            "Reading s3://%s/lost/20261103T000000Z.snap\n"
                 .formatted(bucket.get("SNAPSHOT_BUCKET")));
     assertThat(password(api, "lost/data/app")).isEqualTo("second");
   }
@@ -296,18 +312,19 @@ final class RecoverIT {
                   "BAO_CACERT", folder.resolve("production.pem").toString(),
                   "BAO_TOKEN", production.keys().rootToken()));
 
-      Result refused = cli.answer(answers("no"), "recover", "shared/app");
-      assertThat(refused.out())
-          .as(refused.err())
-          .containsSubsequence(
-              "comes from another cluster",
-              clusterId(api),
-              clusterId(live),
-              "address " + production.vaultAddress(),
-              "Write shared/app to " + production.vaultAddress());
+      Result refused = cli.answer(answers("no"), "recover", "shared/app", "--json");
+      JsonPlan plan = JsonPlan.of(refused, ExitCode.FAILED);
+      assertThat(plan.notices())
+          .anyMatch(notice ->
+              notice.is(Notice.OTHER_CLUSTER) && notice.values().contains(clusterId(api)));
+      JsonObject target = plan.json().getAsJsonObject("cluster");
+      assertThat(Json.text(target, "id")).contains(clusterId(live));
+      assertThat(Json.text(target, "address")).contains(production.vaultAddress());
+      assertThat(plan.changes()).containsOnlyKeys("shared/app");
       assertThat(password(live, "shared/data/app")).isEqualTo("production");
 
-      cli.answer(answers("yes"), "recover", "shared/app");
+      assertThat(cli.answer(answers("yes"), "recover", "shared/app").out())
+          .containsSubsequence(production.vaultAddress(), "from another cluster", "Apply?");
       assertThat(password(live, "shared/data/app")).isEqualTo("staging");
     }
   }
@@ -342,9 +359,11 @@ final class RecoverIT {
     assertThat(cli.err()).contains("plain/app", "add --overwrite");
     assertThat(api.get("plain/app").data()).isEqualTo(nested("new"));
 
-    cli.run(answers("yes"), "recover", "plain/app", "--snapshot", file, "--overwrite");
-    assertThat(cli.out())
-        .containsSubsequence("change password", "this can't be undone", "[y/N]", "Recovered");
+    cli.run(answers("yes"), "recover", "plain/app", "--snapshot", file, "--overwrite", "--json");
+    JsonPlan plan = JsonPlan.parse(cli.out());
+    assertThat(plan.fields("plain/app")).containsExactly(CHANGED_PASSWORD);
+    assertThat(plan.flagged("irreversible")).containsExactly("plain/app");
+    assertThat(cli.err()).containsSubsequence("[y/N]", "Recovered");
     assertThat(api.get("plain/app").data()).isEqualTo(nested("old"));
   }
 
@@ -392,19 +411,21 @@ final class RecoverIT {
 
     TestCommandLine cli = new TestCommandLine(variables());
     String path = engine + "/a/";
-    cli.run(answers("yes"), "recover", path, "--snapshot", file);
-    assertThat(cli.out())
-        .as(cli.err())
-        .contains("Missing in Vault: 2", "add --overwrite: 1\n", "Already as in the snapshot: 1")
-        .contains("Write 2 entries", "Recovered 2 entries.");
+    cli.run(answers("yes"), "recover", path, "--snapshot", file, "--json");
+    JsonPlan plan = JsonPlan.parse(cli.out());
+    assertThat(plan.changes().values()).as(cli.err()).containsExactly("create", "create");
+    assertThat(plan.skipped(Category.KEPT)).containsExactly(path + "changed");
+    assertThat(plan.unchanged()).isEqualTo(1);
+    assertThat(cli.err()).containsSubsequence("Apply?", "Recovered 2 items.");
     assertThat(LOST).map(name -> password(api, secrets + name)).containsOnly("old");
     assertThat(password(api, secrets + "a/changed")).isEqualTo("new");
     for (String absent : List.of("other", "a/deleted")) {
       assertThat(api.statusOf(secrets + absent)).contains(404);
     }
 
-    cli.run(answers(""), "recover", path, "--snapshot", file);
-    assertThat(cli.out()).doesNotContain("Missing").contains("Nothing was changed.");
+    cli.run(answers(""), "recover", path, "--snapshot", file, "--json");
+    assertThat(JsonPlan.parse(cli.out()).changes()).isEmpty();
+    assertThat(cli.err()).contains("Nothing was changed.");
     cli.run(answers("yes"), "recover", path, "--snapshot", file, "--overwrite");
     assertThat(password(api, secrets + "a/changed")).isEqualTo("old");
   }
@@ -419,10 +440,14 @@ final class RecoverIT {
     api.delete(secrets + "other");
     TestCommandLine cli = new TestCommandLine(variables());
 
-    cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file);
+    cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file, "--json");
 
-    assertThat(cli.out())
-        .containsAnyOf("Recovered " + engine + "/other.", "Already as in the snapshot: 0");
+    JsonPlan plan = JsonPlan.parse(cli.out());
+    if (version.equals("1")) {
+      assertThat(plan.written()).containsExactly(engine + "/other");
+    } else {
+      assertThat(plan.codes(engine + "/other")).contains(Problem.VERSION_STILL_HELD);
+    }
   }
 
   @ParameterizedTest
@@ -439,7 +464,7 @@ final class RecoverIT {
         .contains("vault secrets enable -path=%s -version=%s kv".formatted(engine, version));
 
     cli.run(answers("yes"), "recover", engine + "/", "--snapshot", file);
-    assertThat(cli.out()).as(cli.err()).contains("Recovered 6 entries.");
+    assertThat(cli.out()).as(cli.err()).contains("Recovered 6 items.");
   }
 
   @Test
@@ -473,11 +498,10 @@ final class RecoverIT {
     @ParameterizedTest
     @ValueSource(strings = {"spelling/app", "/spelling/app", "spelling/app/"})
     void pathIsReadAsVaultDoes(String path) {
-      cli.run(answers("no"), "recover", path, "--snapshot", file);
+      cli.run(answers("no"), "recover", path, "--snapshot", file, "--json");
 
-      assertThat(cli.out())
-          .as(cli.err())
-          .contains("Already as in the snapshot: 1\nNothing was changed.");
+      assertThat(JsonPlan.parse(cli.out()).unchanged()).as(cli.err()).isEqualTo(1);
+      assertThat(cli.err()).contains("Nothing was changed.");
     }
 
     @ParameterizedTest
@@ -486,7 +510,7 @@ final class RecoverIT {
         value = {
           "``, Specify a secret's path",
           "/, Specify a secret's path",
-          "missing, `missing isn't in this snapshot. Its engines and login methods are: `",
+          "missing, `missing isn't in this snapshot.\nThe snapshot has: `",
           "spelling/data/app, but spelling/app is"
         })
     void wrongPathIsExplained(String path, String message) {
@@ -551,10 +575,8 @@ final class RecoverIT {
     @Test
     void terminalShowsFoldersAndCountsLostValues() throws Exception {
       assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file))
-          .contains(
-              "Missing in Vault: 25\r\n  many/gone/ (25 items)",
-              "add --all",
-              "For 25, the present value is lost")
+          .containsSubsequence(
+              "Irreversible changes (25)", "~ many/changed/", "+ many/gone/  25 items", "add --all")
           .doesNotContain("many/gone/24");
     }
 
@@ -568,7 +590,8 @@ final class RecoverIT {
     @Test
     void undoShowsFoldersToo() throws Exception {
       assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
-          .contains("Comes back\r\n  many/gone/ (25 items)", "For 25, the present value is lost");
+          .containsSubsequence(
+              "Irreversible changes (25)", "~ many/changed/", "+ many/gone/  25 items");
     }
   }
 
@@ -617,7 +640,7 @@ final class RecoverIT {
                 text ->
                     text.endsWith("key 1 of 2 (hidden): ")
                         ? String.join("\n", answers("yes"))
-                        : text.matches("(?s).*Write \\S+ to \\S+\\? ") ? "no" : "");
+                        : text.endsWith("Apply? [y/N] ") ? "no" : "");
     assertThat(output).contains("Nothing was changed.");
     assertThat(api.get("pasted/app").data()).isEqualTo(nested("new"));
   }
@@ -647,7 +670,8 @@ final class RecoverIT {
       cli.run(answers("no"), "recover", "hostile/app", "--snapshot", file, "--overwrite");
 
       assertThat(cli.out())
-          .contains("    add user\\u000d\\u001b[2K\\u000aWrite them to https://staging? [y/N]\n")
+          .contains(
+              "add $'user\\x0d\\x1b[2K\\x0aWrite\\x20them\\x20to\\x20https://staging?\\x20[y/N]'")
           .doesNotContain("\r", "\u001b", "\nWrite them to");
     }
 
@@ -745,7 +769,7 @@ final class RecoverIT {
 
     @Test
     void consentLeadsToThePlan() throws IOException {
-      assertThat(recoverWithKms("yes", "no").out()).contains("Missing in Vault");
+      assertThat(recoverWithKms("yes", "no").out()).contains("+ secret/a/b", "Apply?");
     }
 
     @Test
@@ -753,7 +777,7 @@ final class RecoverIT {
       put(bucket, "kms/20261103T000000Z.snap", OpenableSnapshots.file("awskms.snap"));
 
       assertThat(recoverWithKms("no").out())
-          .contains("Missing in Vault")
+          .contains("+ secret/a/b", "Apply?")
           .doesNotContain("a different seal key");
     }
   }

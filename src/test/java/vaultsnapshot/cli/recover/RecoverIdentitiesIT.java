@@ -16,8 +16,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
+import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.servers.LocalCa;
 
@@ -67,11 +75,11 @@ final class RecoverIdentitiesIT {
 
     String exclude = "identity/entity/name/" + name;
     assertThat(output(vault.recover(snapshot, admins, option), 3))
-        .contains(
-            "another entity has that name now", "| vault write " + admins, "--exclude " + exclude);
+        .contains("| vault write " + admins, "--exclude " + exclude);
     assertThat(vault.has(admins)).isTrue();
     assertThat(policiesOf("new-" + name)).isEmpty();
-    output(vault.recover(snapshot, admins, option), 3);
+    assertThat(JsonPlan.of(vault.recover(snapshot, admins, option, "--json"), 3).codes(admins))
+        .contains(Reason.LINK_TO_NAMESAKE);
     output(vault.recover(snapshot, admins, option, "--exclude", exclude), 0);
     assertThat(policiesOf("new-" + name)).isEmpty();
   }
@@ -83,8 +91,9 @@ final class RecoverIdentitiesIT {
     vault.delete("identity/entity/name/gone", "identity/group/name/crew");
 
     for (int run = 0; run < 2; run++) {
-      assertThat(output(vault.recover(snapshot, "identity/group/name/crew"), 0))
-          .contains("identity/entity/name/gone");
+      JsonPlan plan = JsonPlan.of(vault.recover(snapshot, "identity/group/name/crew", "--json"), 0);
+      assertThat(plan.notes("identity/group/name/crew"))
+          .contains(Reason.LINK_LEFT_OUT.about(new FullPath("identity/entity/name/gone")));
     }
     assertThat(policiesOf("stays")).containsExactly("crew");
   }
@@ -111,11 +120,14 @@ final class RecoverIdentitiesIT {
     vault.write("identity/entity/id/" + id, "{'name':'kim-lee'}");
     vault.identity("entity", "kim", "{}");
 
-    assertThat(
-            output(
-                vault.recover(snapshot, "identity/entity/name/kim", "--overwrite", "--dry-run"), 3))
-        .contains("Another one has its name now")
-        .doesNotContain("change name");
+    JsonPlan plan =
+        JsonPlan.of(
+            vault.recover(
+                snapshot, "identity/entity/name/kim", "--overwrite", "--dry-run", "--json"),
+            3);
+
+    assertThat(plan.codes("identity/entity/name/kim")).contains(Problem.NAME_IN_USE);
+    assertThat(plan.changes()).isEmpty();
   }
 
   @Test
@@ -146,12 +158,15 @@ final class RecoverIdentitiesIT {
             .toList();
     paths.forEach(vault::delete);
 
-    StringBuilder plans = new StringBuilder();
-    order
-        .chars()
-        .forEach(digit -> plans.append(output(vault.recover(snapshot, paths.get(digit - '0')), 0)));
+    List<Note.Code> codes =
+        order
+            .chars()
+            .mapToObj(
+                digit -> JsonPlan.of(vault.recover(snapshot, paths.get(digit - '0'), "--json"), 0))
+            .flatMap(plan -> paths.stream().map(plan::codes).flatMap(List::stream))
+            .toList();
 
-    assertThat(plans).contains("gets the link of its original");
+    assertThat(codes).contains(Reason.LINKED_TO_COPY);
     assertThat(policiesOf("member" + order)).containsExactlyInAnyOrder("child" + order, "parent");
   }
 
@@ -168,10 +183,17 @@ final class RecoverIdentitiesIT {
       TestCommandLine cli = new TestCommandLine(vault.variables());
 
       int exitCode =
-          cli.run(answers, "recover", "--snapshot", other.snapshot(), "identity/group/name/abroad");
+          cli.run(
+              answers,
+              "recover",
+              "--snapshot",
+              other.snapshot(),
+              "identity/group/name/abroad",
+              "--json");
 
       assertThat(exitCode).as(cli.out() + cli.err()).isZero();
-      assertThat(cli.out()).contains("known only by its name");
+      assertThat(JsonPlan.parse(cli.out()).codes("identity/group/name/abroad"))
+          .contains(SideEffect.MATCHED_BY_NAME);
     }
     assertThat(Json.texts(vault.read("identity/group/name/abroad"), "member_entity_ids"))
         .containsExactly(id);
@@ -216,8 +238,10 @@ final class RecoverIdentitiesIT {
     String snapshot = vault.snapshot();
     vault.write("identity/group/name/outer", "{'member_group_ids':'%s'}", group("inner"));
 
-    assertThat(output(vault.recover(snapshot, "identity/group/name/outer"), 0))
-        .containsSubsequence(
-            "kept unless you add --overwrite", "identity/group/name/inner", "parent_groups -outer");
+    JsonPlan plan = JsonPlan.of(vault.recover(snapshot, "identity/group/name/outer", "--json"), 0);
+
+    assertThat(plan.skipped(Category.KEPT)).contains("identity/group/name/inner");
+    assertThat(plan.fields("identity/group/name/inner"))
+        .contains(new FieldDiff.Members("parent_groups", List.of("outer"), List.of()));
   }
 }

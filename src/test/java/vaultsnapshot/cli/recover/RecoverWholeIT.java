@@ -38,12 +38,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.CommandRunner;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.archive.ArchiveBuilder;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Notice;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.restore.Stage;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.fakes.SyntheticSnapshot;
@@ -105,15 +108,16 @@ final class RecoverWholeIT {
 
   @AfterEach
   void pauseHasEnded() throws IOException {
-    deleteBackup(cli.out());
+    deleteBackup(cli.out() + cli.err());
     assertOwnLimits();
   }
 
-  /** A pause leaves its backup in the working directory, which is the project's. */
+  /** A pause leaves its backup and its record in the working directory, which is the project's. */
   private static void deleteBackup(String printed) throws IOException {
     Matcher backup = Pattern.compile("vault-snapshot restore '?([^'\n]+)").matcher(printed);
     if (backup.find()) {
       Files.delete(Path.of(backup.group(1)));
+      Files.deleteIfExists(Path.of(backup.group(1).replaceFirst("snap$", "json")));
     }
   }
 
@@ -133,9 +137,7 @@ final class RecoverWholeIT {
 
     assertThat(cli.out())
         .containsSubsequence(
-            "auth/userpass/ (userpass)",
-            PauseProgress.text(Stage.REPEATING),
-            "Recovered auth/userpass/.");
+            "+ auth/userpass/", PauseProgress.text(Stage.REPEATING), "Recovered auth/userpass/.");
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.list("busy")).contains("late");
     assertOwnLimits();
@@ -159,7 +161,8 @@ final class RecoverWholeIT {
 
     assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
     assertThat(cli.out())
-        .contains("but other writes may be lost", "lost:\n  cubbyhole/ (1 request)\n");
+        .contains(
+            "Other writes made during the pause may be lost", "lost:\n  cubbyhole/ (1 request)\n");
   }
 
   @Test
@@ -188,7 +191,7 @@ final class RecoverWholeIT {
     assertThat(recover()).isEqualTo(ExitCode.FAILED);
 
     assertThat(cli.out())
-        .containsPattern("errors for about \\d+ s\\.")
+        .containsPattern("Downtime: about \\d+ s")
         .containsPattern("The pause has ended\\. It lasted \\d+ s\\.");
   }
 
@@ -312,7 +315,7 @@ final class RecoverWholeIT {
 
     @Test
     void endOfThePauseSaysWhatToCheck() {
-      assertThat(ended.out()).contains("whether the data is back");
+      assertThat(ended.out()).contains("whether the data was recovered");
       assertThat(ended.out().contains("standby")).isEqualTo(Product.chosen() == Product.OPENBAO);
     }
 
@@ -362,8 +365,7 @@ final class RecoverWholeIT {
     List<String> answers = Stream.concat(keys().stream(), Stream.of("no")).toList();
     assertThat(cli.run(answers, arguments("busy/lost"))).isEqualTo(ExitCode.FAILED);
     assertThat(cli.out())
-        .containsSubsequence(
-            "busy/lost", "auth/userpass/ (userpass)", "[y/N]", "Nothing was changed.");
+        .containsSubsequence("+ auth/userpass/", "+ busy/lost", "[y/N]", "Nothing was changed.");
     assertThat(annCanLogIn()).isFalse();
   }
 
@@ -382,10 +384,11 @@ final class RecoverWholeIT {
 
   @Test
   void dryRunWritesNothing() {
-
-    assertThat(recover("busy/lost", "--dry-run")).as(cli::err).isZero();
-    assertThat(cli.out())
-        .contains("busy/lost", "auth/userpass/ (userpass)", CommandContext.DRY_RUN);
+    assertThat(recover("busy/lost", "--dry-run", "--json")).as(cli::err).isZero();
+    JsonPlan plan = JsonPlan.parse(cli.out());
+    assertThat(plan.changes()).containsOnlyKeys("busy/lost", "auth/userpass/");
+    assertThat(plan.notes("auth/userpass/")).contains(SideEffect.WHOLE_MOUNT.note("userpass"));
+    assertThat(cli.err()).contains(CommandContext.DRY_RUN);
 
     assertThat(api.statusOf("busy/lost")).hasValue(404);
     assertThat(annCanLogIn()).isFalse();
@@ -401,7 +404,8 @@ final class RecoverWholeIT {
     cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", newToken("blind"))));
 
     assertThat(recover("--dry-run")).as(cli::err).isZero();
-    assertThat(cli.out()).containsSubsequence("Warning: A slow request", "sys/in-flight-req");
+    assertThat(cli.out())
+        .containsSubsequence("Warning: A write that is still in flight", "sys/in-flight-req");
   }
 
   /** Today's keys decrypt the other entries, and anybody can compute the plain checksums. */
@@ -444,11 +448,15 @@ final class RecoverWholeIT {
   void answerYesIsNotEnough() {
     List<String> answers = Stream.concat(keys().stream(), Stream.of("yes")).toList();
 
-    assertThat(cli.run(answers, "recover", "auth/userpass", "--snapshot", snapshot.toString()))
+    assertThat(
+            cli.run(
+                answers, "recover", "auth/userpass", "--snapshot", snapshot.toString(), "--json"))
         .isEqualTo(ExitCode.USAGE);
 
-    assertThat(cli.out()).contains("work again", "The cluster pauses").doesNotContain("Pausing");
-    assertThat(cli.err()).contains("--confirm");
+    JsonPlan plan = JsonPlan.parse(cli.out());
+    assertThat(plan.notices()).contains(Notice.WHOLE_MOUNTS.note());
+    assertThat(plan.flagged("pause")).containsExactly("auth/userpass/");
+    assertThat(cli.err()).contains("--confirm").doesNotContain(PauseProgress.text(Stage.PAUSING));
   }
 
   @Test
@@ -502,8 +510,9 @@ final class RecoverWholeIT {
       client.assertNothingIsLost(api);
     }
     assertThat(annCanLogIn()).isTrue();
-    assertThat(recover()).as(cli::err).isZero();
-    assertThat(cli.out()).contains("Already as in the snapshot: 3", "Nothing was changed.");
+    assertThat(recover("--json")).as(cli::err).isZero();
+    assertThat(JsonPlan.parse(cli.out()).unchanged()).isEqualTo(3);
+    assertThat(cli.err()).contains("Nothing was changed.");
   }
 
   @Test

@@ -5,7 +5,6 @@ import static vaultsnapshot.cli.recover.OperatedCluster.output;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
+import vaultsnapshot.cli.JsonPlan;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.snapshot.FullPath;
 
 /** People type the paths that the API accepts, and not always those that {@code diff} prints. */
 @Tag("both-products")
@@ -43,21 +47,18 @@ final class TypedPathsIT {
         "sys/mounts/secret");
   }
 
-  private static String plan(int exitCode, String... arguments) {
-    return output(
-        vault.recover(
-            snapshot,
-            Stream.concat(Stream.of(arguments), Stream.of("--dry-run")).toArray(String[]::new)),
-        exitCode);
+  private static JsonPlan plan(int exitCode, String path) {
+    return JsonPlan.of(vault.recover(snapshot, path, "--dry-run", "--json"), exitCode);
   }
 
   @Test
   void otherSpellingsOfAnItemAreFound() {
-    assertThat(plan(0, "auth/approle/role/WEB")).contains("auth/approle/role/web: comes back");
-    assertThat(plan(0, "identity/entity/name/ann"))
-        .contains("identity/entity/name/Ann: comes back");
-    assertThat(plan(0, "identity/entity/id/" + entity))
-        .contains("identity/entity/name/Ann: comes back");
+    assertThat(plan(0, "auth/approle/role/WEB").changes())
+        .containsEntry("auth/approle/role/web", "create");
+    assertThat(plan(0, "identity/entity/name/ann").changes())
+        .containsEntry("identity/entity/name/Ann", "create");
+    assertThat(plan(0, "identity/entity/id/" + entity).changes())
+        .containsEntry("identity/entity/name/Ann", "create");
   }
 
   @ParameterizedTest
@@ -66,34 +67,49 @@ final class TypedPathsIT {
     "sys/auth/userpass, auth/userpass/",
     "sys/mounts/secret, secret/"
   })
-  @Test
-  void partOfAnItemNamesTheItem() {
-    assertThat(plan(3, "auth/approle/role/web/role-id"))
-        .contains("as a part of auth/approle/role/web.")
-        .doesNotContain("isn't in this snapshot");
+  void partOfAnItemNamesTheItem(String part, String item) {
+    assertThat(plan(3, part).notes(part))
+        .containsExactly(Problem.PART_OF_ITEM.about(new FullPath(item)));
   }
 
   @Test
   void listBeginsWithTheNearestNameAndSaysThatItIsCut() {
-    assertThat(plan(3, "sys/policies/acl/paymnets"))
+    assertThat(output(vault.recover(snapshot, "sys/policies/acl/paymnets", "--dry-run"), 3))
         .containsPattern("The snapshot has: sys/policies/acl/payments, .*, and \\d+ more");
   }
 
   @Test
   void nothingOfADisabledEngineIsTheSame() {
-    assertThat(plan(0, "secret/")).contains("Already as in the snapshot: 0");
+    assertThat(plan(0, "secret/").unchanged()).isZero();
   }
 
   @Test
   void wholeLoginMethodComesBackWithoutAnExcludedUser() {
-    assertThat(plan(2, "auth/userpass/", "--whole", "--exclude", "auth/userpass/users/nobody"))
-        .contains("--exclude");
+    Result refused =
+        vault.recover(
+            snapshot,
+            "auth/userpass/",
+            "--whole",
+            "--exclude",
+            "auth/userpass/users/nobody",
+            "--dry-run");
+    assertThat(output(refused, 2)).contains("--exclude");
 
     Result result =
         vault.recover(
-            snapshot, "auth/userpass/", "--whole", "--exclude", "auth/userpass/users/Departed");
+            snapshot,
+            "auth/userpass/",
+            "--whole",
+            "--exclude",
+            "auth/userpass/users/Departed",
+            "--json");
 
-    assertThat(output(result, 0)).contains("without auth/userpass/users/departed");
+    JsonPlan plan = JsonPlan.of(result, 0);
+    assertThat(plan.notes("auth/userpass/")).contains(SideEffect.WITHOUT_ITEMS.note(1));
+    assertThat(Json.texts(plan.json(), "excluded"))
+        .singleElement()
+        .asString()
+        .isEqualToIgnoringCase("auth/userpass/users/departed");
 
     assertThat(vault.admin().list("auth/userpass/users")).containsExactly("amiller");
     vault.logIn("auth/userpass/login/AMiller", "{'password':'secret'}");

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip.Category;
 
 /** OpenBao's workflows, which it stores outside all engines. */
 final class WorkflowsIT {
@@ -38,9 +41,10 @@ final class WorkflowsIT {
     String snapshot = VAULT.snapshot();
     VAULT.delete(path);
 
-    assertThat(output(VAULT.recover(snapshot, FOLDER + "Team/Deleted"), 0))
-        .contains("it may run without a login", "Recovered " + path)
-        .doesNotContain("[pause]");
+    JsonPlan plan = JsonPlan.of(VAULT.recover(snapshot, FOLDER + "Team/Deleted", "--json"), 0);
+    assertThat(plan.codes(path)).contains(SideEffect.UNAUTHENTICATED);
+    assertThat(plan.written()).containsExactly(path);
+    assertThat(plan.flagged("pause")).isEmpty();
 
     assertThat(read(path)).isEqualTo(before);
     assertThat(VAULT.admin().post("sys/workflows/execute/team/deleted").isSuccess()).isTrue();
@@ -54,7 +58,10 @@ final class WorkflowsIT {
     String snapshot = VAULT.snapshot();
     write(path, "auth", "cas", 1, "description", "new", "allow_unauthenticated", true);
 
-    assertThat(output(VAULT.recover(snapshot, "sys/workflows/"), 0)).contains(path, "--overwrite");
+    assertThat(
+            JsonPlan.of(VAULT.recover(snapshot, "sys/workflows/", "--json"), 0)
+                .skipped(Category.KEPT))
+        .containsExactly(path);
     assertThat(read(path)).isNotEqualTo(before);
 
     output(VAULT.recover(snapshot, "sys/workflows/", "--overwrite"), 0);
@@ -89,9 +96,9 @@ final class WorkflowsIT {
     String to = VAULT.snapshot();
     write(FOLDER + "later", "policy");
 
-    assertThat(output(VAULT.undo(from, to), 3))
-        .containsSubsequence("Conflicts", FOLDER + "later")
-        .doesNotContain("[pause]");
+    JsonPlan plan = JsonPlan.of(VAULT.undo(from, to, "--json"), 3);
+    assertThat(plan.skipped(Category.CONFLICT)).containsExactly(FOLDER + "later");
+    assertThat(plan.flagged("pause")).isEmpty();
 
     assertThat(paths.stream().map(WorkflowsIT::read)).isEqualTo(before);
     assertThat(VAULT.read(FOLDER + "later", "workflow")).contains("sys/policy");
