@@ -56,9 +56,16 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
         .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
     boolean isUndo = report.operation() == PlanReport.Operation.UNDO;
     List<PlannedChange> written = written().toList();
+    boolean isOnlyOne = result.written().size() == 1;
+    boolean hasOneApiWrite =
+        written.stream()
+                .filter(change -> !change.pause())
+                .map(PlannedChange::path)
+                .distinct()
+                .count()
+            == 1;
     for (PlannedChange change : written) {
-      boolean isOnlyOne = result.written().size() == 1;
-      if (listsAll ? change.pause() || isOnlyOne : isOnlyOne && !isUndo) {
+      if (listsAll ? change.pause() || hasOneApiWrite : isOnlyOne && !isUndo) {
         lines.add(
             new Line(
                 "Recovered %s.".formatted(report.suggestions().path(change.path())), Colour.GREEN));
