@@ -204,8 +204,8 @@ final class RecoverDamageIT {
 
   @Test
   void outputHasNoSecret() {
-    // The plan names the fields of KV secrets.
-    assertThat((recovered.out() + recovered.err()).replace("CANARY-name", ""))
+    // The plan names the fields of KV secrets, and shows the text of policies.
+    assertThat((recovered.out() + recovered.err()).replaceAll("CANARY-name|# CANARY-", ""))
         .doesNotContain(Incident.CANARY);
   }
 

@@ -20,7 +20,6 @@ import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.WritingClient;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.support.everything.Difference;
@@ -69,7 +68,13 @@ final class RecoverEverythingIT {
       Result result = recover(presentKeys, "--whole " + String.join(" ", paths));
       // That connection leads nowhere.
       assertThat(result.err().lines())
-          .allMatch(line -> line.matches("Reading .*|database/config/special can't connect.*"));
+          .map(String::strip)
+          .filteredOn(line -> !line.isEmpty())
+          .allMatch(line ->
+              line.matches(
+                  "Reading .*|Needs manual repair \\(1\\)|! database/"
+                      + "|database/config/special can't connect.*"
+                      + "|Not everything is recovered: \\d+ written, 1 to repair manually\\."));
       client.assertNothingIsLost(admin);
     }
 
@@ -111,7 +116,7 @@ final class RecoverEverythingIT {
 
     JsonPlan plan = JsonPlan.of(result, 0);
     assertThat(plan.notes("kv2/empty")).contains(SideEffect.DELETED_AFTER.note("8760h0m0s"));
-    assertThat(plan.codes("kv2/without-versions")).contains(Reason.ALREADY_DELETED);
+    assertThat(plan.changes()).containsEntry("kv2/without-versions", "create");
     assertThat(plan.notices())
         .contains(
             Notice.WITHOUT_KV_HISTORY.about(new FullPath("kv2/")),

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.text.Json;
@@ -62,12 +62,18 @@ final class TypedPathsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "auth/approle/role/web/role-id, auth/approle/role/web",
-    "sys/auth/userpass, auth/userpass/",
-    "sys/mounts/secret, secret/"
-  })
-  void partOfAnItemNamesTheItem(String part, String item) {
+  @ValueSource(strings = {"sys/auth/userpass", "sys/mounts/secret"})
+  void apiPathOfAMountIsRefusedWithASuggestion(String path) {
+    assertThat(output(vault.recover(snapshot, path, "--dry-run"), 3))
+        .contains("use " + path + "/")
+        .doesNotContain("isn't in this snapshot");
+  }
+
+  @Test
+  void partOfAnItemNamesTheItem() {
+    String item = "auth/approle/role/web";
+    String part = item + "/role-id";
+
     assertThat(plan(3, part).notes(part))
         .containsExactly(Problem.PART_OF_ITEM.about(new FullPath(item)));
   }
