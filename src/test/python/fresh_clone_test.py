@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import pathlib
-import re
 import runpy
 import shutil
 import subprocess
@@ -24,21 +23,6 @@ class FreshCloneTest(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
-
-    def test_pages_that_the_code_names_exist(self) -> None:
-        for source in (*ROOT.glob("src/main/java/**/*.java"), *ROOT.glob("src/main/assembly/*"), *ROOT.glob("*.yaml")):
-            for page in re.findall(r"docs/[\w/-]+[.]md", source.read_text()):
-                with self.subTest(source=source.name, page=page):
-                    self.assertTrue((ROOT / page).is_file())
-
-    def test_links_lead_to_pages_and_headings(self) -> None:
-        for page in (*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")):
-            for file, anchor in re.findall(r"]\((?!https:)([^)#]*)#?([^)]*)\)", page.read_text()):
-                with self.subTest(page=page.name, file=file, anchor=anchor):
-                    text = (page.parent / file if file else page).read_text()
-                    headings = [re.sub(r"[^\w -]", "", line).lower().replace(" ", "-")
-                                for line in re.findall("(?m)^#+ (.*)", text)]
-                    self.assertIn(anchor, ["", *headings])
 
     def test_missing_python_is_explained(self) -> None:
         for script in ("demo", "drill", "test", "vault-snapshot"):

@@ -81,7 +81,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
         throw new InvalidInputException(
             "The AWS secret " + secret.get(),
-            "has no valid credentials for the AppRole %s on this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Replace the login\" in docs/setup/login.md, which updates the existing secret without a redeploy."
+            "has no valid credentials for the AppRole %s on this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy."
                 .formatted(request.role()));
       }
       wanted.put(SamConfig.SECRET, secret.get());

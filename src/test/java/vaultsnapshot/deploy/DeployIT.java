@@ -277,7 +277,7 @@ final class DeployIT {
             manual.section("1.").commands(),
             manual.section("2.").commands(),
             Page.read("docs/setup/login.md")
-                .section("Replace the login")
+                .section("Rotate the credentials")
                 .commands()
                 .replace("STACK=vault-snapshot", "STACK=another"),
             // The new secret ID works, and the secret still has its CA.

@@ -116,7 +116,7 @@ final class AuditIT {
         .contains("Everything under the cluster's S3 prefix was deleted");
     assertThat(auditor.metrics().get("NewAuditProblems").getAsInt()).isPositive();
 
-    follow("Bring back", "production/20261122", keys.getFirst().replaceFirst("-.*", ""));
+    follow("Undelete", "production/20261122", keys.getFirst().replaceFirst("-.*", ""));
     assertThat(deployment.keys()).containsAll(keys);
     assertThat(deployment.tags(keys.getFirst())).containsEntry("retention", "until-2028-12-31");
   }

@@ -57,7 +57,7 @@ final class CheckIT {
     deployment.putSecret(secret.toString());
     CheckAnswer checks = CheckAnswer.of(function);
     assertThat(checks.failedNames()).containsExactly("login");
-    assertThat(checks.finding("login")).contains("Replace the login", "docs/setup/login.md");
+    assertThat(checks.finding("login")).contains("Rotate the credentials", "docs/setup/login.md");
     assertThat(checks.passedNames()).contains("bucket: write");
   }
 

@@ -37,7 +37,7 @@ final class LockoutIT {
       ActiveNode node = vault.findActiveNode();
       for (int attempt = 0; attempt < 5; attempt++) {
         assertThatThrownBy(() -> vault.login(node, wrong))
-            .hasMessageContaining("Replace the login");
+            .hasMessageContaining("Rotate the credentials");
       }
       String unlock = Page.read("docs/setup/login.md").command("vault write -f sys/locked-users");
 

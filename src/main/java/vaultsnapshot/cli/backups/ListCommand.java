@@ -95,7 +95,7 @@ public final class ListCommand implements Callable<Integer> {
       context.note(
           ("Warning: These snapshots were deleted before their retention period expired:"
                   + " %s. S3 keeps deleted versions only for a limited time. To undelete them,"
-                  + " follow \"Bring back deleted snapshots\" in docs/operate/retention.md.")
+                  + " follow \"Undelete snapshots\" in docs/operate/retention.md.")
               .formatted(Problems.firstOf(keys, ", ")));
     }
   }

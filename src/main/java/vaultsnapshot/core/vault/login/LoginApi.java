@@ -122,7 +122,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                       secretId.stream().toArray(Secret[]::new)),
               secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
                   ? "secret_id in the AWS secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
-                  : "role_id and secret_id in the AWS secret. The secret_id can be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Replace the login\" in docs/setup/login.md");
+                  : "role_id and secret_id in the AWS secret. The secret_id can be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
           password(mount, user, password);
       case Login.Ldap(String mount, String user, Secret password) ->

@@ -1,0 +1,71 @@
+package vaultsnapshot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import vaultsnapshot.support.servers.InstalledTools;
+
+/** Generates the CLI reference from each command's help, and compares it with the manual's copy. */
+final class CliReferenceTest {
+  private static final String UPDATE = "./mvnw test -Dtest=CliReferenceTest -Dgolden=update";
+
+  @Test
+  void referenceMatchesTheHelp() throws IOException {
+    Path file = InstalledTools.projectFolder().resolve("docs/reference/cli.md");
+    List<CommandLine> commands = withSubcommands(HelpTest.commands()).toList();
+    String expected =
+        """
+        # CLI reference
+
+        <!-- Generated. To update, run: %s -->
+
+        This page contains the `--help` output of every command. For snapshot selection, credentials
+        and scripting, see [Using the CLI](command.md).
+
+        | Command | Description |
+        |---|---|
+        %s%s\
+        """
+            .formatted(
+                UPDATE,
+                commands.stream().map(CliReferenceTest::row).collect(Collectors.joining()),
+                commands.stream().map(CliReferenceTest::section).collect(Collectors.joining()));
+    if ("update".equals(System.getProperty("golden"))) {
+      Files.writeString(file, expected);
+    }
+
+    assertThat(file).as("The CLI reference is outdated. Run: " + UPDATE).hasContent(expected);
+  }
+
+  private static Stream<CommandLine> withSubcommands(CommandLine command) {
+    return Stream.concat(
+        Stream.of(command),
+        command.getSubcommands().values().stream()
+            .filter(subcommand -> !subcommand.getCommandSpec().usageMessage().hidden())
+            .distinct()
+            .sorted(Comparator.comparing(CommandLine::getCommandName))
+            .flatMap(CliReferenceTest::withSubcommands));
+  }
+
+  private static String row(CommandLine command) {
+    String name = command.getCommandSpec().qualifiedName();
+    UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+    String summary = usage.header().length > 0 ? usage.header()[0] : usage.description()[0];
+    return "| [`%s`](#%s) | %s |\n".formatted(name, name.replace(' ', '-'), summary);
+  }
+
+  private static String section(CommandLine command) {
+    String help = command.getUsageMessage().replaceAll("(?m) +$", "").strip();
+    return "\n## %s\n\n```text\n%s\n```\n"
+        .formatted(command.getCommandSpec().qualifiedName(), help);
+  }
+}
