@@ -179,9 +179,13 @@ final class EverythingArrivesIT {
     assertThat(plan.codes("sys/policies/acl/restricted").contains(Omission.UNSUPPORTED_RESTRICTION))
         .as(done.out())
         .isEqualTo(from != to);
+    Stream<String> skipped = Stream.of(Category.values()).map(plan::skipped).flatMap(List::stream);
+    Stream<String> incomplete =
+        plan.changes().keySet().stream()
+            .filter(path -> plan.codes(path).stream().anyMatch(Omission.class::isInstance));
     assertNamed(
         recovery.differences(),
-        Stream.of(Category.values()).map(plan::skipped).toList().toString(),
+        Stream.concat(skipped, incomplete).toList().toString(),
         from == to ? "" : ONLY_IN.get(from));
   }
 
