@@ -47,7 +47,7 @@ public final class Main {
     // On a full disk, a secret that was cut off would otherwise look like a success.
     if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {
       context.fail(
-          "The command succeeded, but what it printed to standard output is incomplete: %s."
+          "The command succeeded, but its standard output couldn't be written in full: %s."
               .formatted(output.failure().get()));
       exitCode = ExitCode.FAILED;
     }

@@ -108,7 +108,7 @@ public record BackupStack(
   public void requireFunction() throws ExplainedException {
     if (parameters.containsKey("BucketName")) {
       throw new ExplainedException(
-          "The stack %s uses a template from an early release, which this CLI can't read. Don't update it in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
+          "The stack %s was deployed by an older vault-snapshot release, whose template this CLI doesn't support. Don't update the stack in place. Follow \"A stack with the parameter BucketName\" in docs/operate/upgrade.md."
               .formatted(name));
     }
     // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.

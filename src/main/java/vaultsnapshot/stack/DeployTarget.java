@@ -59,7 +59,7 @@ public record DeployTarget(
       Optional<String> profile = other.setting("profile");
       if (profile.isPresent()) {
         return new InvalidInputException(
-            "The new cluster's AWS account is unknown",
+            "Can't determine which AWS account to use for this cluster",
             "%s To use the account of [%s], add --profile %s"
                 .formatted(
                     Failures.sentence(failure),

@@ -26,7 +26,9 @@ record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
     try (S3Client s3 = stack.account().s3(storage)) {
       List<LifecycleRule> rules = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT)).lifecycle();
       return rules.stream().anyMatch(this::isEarly)
-          ? note("The bucket has the lifecycle rules of an early release, so " + STEPS)
+          ? note(
+              "The bucket has a 'monthly' lifecycle rule from an older vault-snapshot release. Upgrading the stack changes how snapshots expire, so "
+                  + STEPS)
           : Optional.empty();
     } catch (BucketException unreadable) {
       return note(

@@ -21,14 +21,14 @@ record SamConfigCheck(SamConfig config) {
     }
     Path stray = config.file().resolveSibling(".aws-sam/build/samconfig.toml");
     String advice =
-        "Rename template_file to template in %s, so that 'sam deploy --guided' and --save-params save to that file."
+        "In %s, rename the key 'template_file' to 'template'. Otherwise, 'sam deploy --guided' and --save-params save your settings under .aws-sam/build, where the next build deletes them."
             .formatted(config.file());
     return Optional.of(
         Files.exists(stray)
             ? new Finding(
                 Result.WARNING,
                 "template_file",
-                "SAM saved settings in %s, which the next build deletes. Copy the values that you need. %s"
+                "SAM saved settings in %s. Copy the values that you need into your own samconfig.toml. %s"
                     .formatted(stray, advice))
             : new Finding(Result.NOTE, "template_file", advice));
   }

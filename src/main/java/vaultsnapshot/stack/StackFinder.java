@@ -43,7 +43,7 @@ public record StackFinder(List<SamConfig> clusters) {
     if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
       throw new InvalidInputException(
           config.get().file().toString(),
-          "has the stack %s for the cluster %s, but this stack backs up %s. Correct ClusterName or stack_name."
+          "assigns the stack %s to the cluster %s, but the deployed stack backs up %s. Correct ClusterName or stack_name."
               .formatted(stack.name(), cluster.get(), stack.cluster()));
     }
     return Optional.of(stack);

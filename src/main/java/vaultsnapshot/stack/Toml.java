@@ -75,7 +75,7 @@ final class Toml {
     int depth = 0;
     for (int at = 0; at <= text.length(); at = Math.max(token.end(), at + 1)) {
       if (!token.region(at, text.length()).lookingAt()) {
-        throw invalid(at, "has a character or a quote that TOML doesn't allow there");
+        throw invalid(at, "has an unexpected character or quote, so it isn't valid TOML");
       } else if (token.group("newline") != null) {
         if (depth == 0 && !statement.isEmpty()) {
           table = add(table, List.copyOf(statement));

@@ -43,7 +43,7 @@ final class TerminalIT {
   @Test
   void outputThatCantBeWrittenIsAFailure() throws Exception {
     assertThat(printPassword("%s 1< /dev/null || echo \"unwritable: $?\""))
-        .contains("standard output is incomplete: Bad file", "unwritable: 3");
+        .contains("couldn't be written in full: Bad file", "unwritable: 3");
   }
 
   @Test

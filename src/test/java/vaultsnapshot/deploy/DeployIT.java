@@ -123,7 +123,7 @@ final class DeployIT {
 
   @Test
   void readmeEndsWithAHealthyCluster() {
-    assertThat(firstRun.backup()).contains("-by-hand.snap", "The audit passed.", "exit 0");
+    assertThat(firstRun.backup()).contains("-by-hand.snap", "The backup audit passed.", "exit 0");
     assertThat(firstRun.checkAfterTheBackup()).contains("No problems found.", "exit 0");
     assertThat(firstRun.checkAfterTheBackup().lines()).hasSizeLessThan(16);
     assertThat(firstRun.status())
@@ -422,7 +422,7 @@ final class DeployIT {
       return List.of(
           "older than MaxAgeHours",
           "no restore test was recorded",
-          "has waited more than 6 hours for its copy");
+          "has waited more than 6 hours to be replicated");
     }
 
     /** Returns the screen. */

@@ -101,7 +101,7 @@ final class HealthyStackIT {
     assertThat(check(1))
         .contains(
             "failed: The last backup is older than MaxAgeHours (3)",
-            "note: No audit has finished for 26 hours");
+            "note: No backup audit has finished for 26 hours");
   }
 
   @Test

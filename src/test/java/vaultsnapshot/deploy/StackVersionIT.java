@@ -63,7 +63,7 @@ final class StackVersionIT {
     try {
       assertThat(output(cli.run("check --cluster " + FIRST_VERSION.name), 0))
           .contains(
-              "an early release, so read \"Early lifecycle rules\" in docs/operate/upgrade.md");
+              "how snapshots expire, so read \"Early lifecycle rules\" in docs/operate/upgrade.md");
     } finally {
       LocalAws.shared().s3().deleteBucketLifecycle(request -> request.bucket(FIRST_VERSION.name));
     }

@@ -68,7 +68,7 @@ public final class BackupCommand implements Callable<Integer> {
       problems.forEach(problem -> context.note("The audit found: " + problem));
       if (problems.isEmpty()) {
         context.note(
-            "The audit passed. Any initial alarms on the new stack will clear within an hour.");
+            "The backup audit passed. Any initial alarms on the new stack will clear within an hour.");
       }
     } catch (ExplainedException failure) {
       context.note(
@@ -76,7 +76,7 @@ public final class BackupCommand implements Callable<Integer> {
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      context.note("Interrupted. The backup is stored, but the audit didn't run.");
+      context.note("Interrupted. The backup is stored, but the backup audit didn't run.");
     }
   }
 }

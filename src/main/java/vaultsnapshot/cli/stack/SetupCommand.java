@@ -146,10 +146,11 @@ public final class SetupCommand implements Callable<Integer> {
           "Your Vault requests include these headers: "
               + String.join(", ", headers.byName().keySet()));
       if (dryRun) {
-        context.print("Without --dry-run, the command asks whether to copy them into the secret.");
+        context.print(
+            "Without --dry-run, the command asks whether to copy these headers into the AWS secret.");
         return plan;
       } else if (context.confirms(
-          "Copy them into the secret? Answer no if they contain a personal token, because backups stop when it expires.")) {
+          "Copy these headers into the AWS secret? Answer no if they contain a personal token, because backups stop when it expires.")) {
         return plan.withHeaders();
       }
     }

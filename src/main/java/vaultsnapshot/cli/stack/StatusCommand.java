@@ -125,7 +125,7 @@ public final class StatusCommand implements Callable<Integer> {
     StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
     if (search.stacks().isEmpty() && search.missing().isEmpty()) {
       context.note(
-          "No stack in %s backs up a cluster. Check the Region and your AWS profile. Without a stack, 'vault-snapshot list' shows the snapshots of a bucket."
+          "No stack in %s backs up a cluster. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'."
               .formatted(String.join(", ", search.regions())));
     }
     return search;

@@ -51,7 +51,8 @@ public record LastAudit(
       return Optional.of(RecordJson.read(Json.object(text).orElseThrow(), LastAudit.class));
     } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw new ExplainedException(
-          "The backup audit's record %s is damaged. The next audit will replace it.".formatted(key),
+          "The backup audit's result file %s is damaged. The next audit will replace it."
+              .formatted(key),
           unreadable);
     }
   }

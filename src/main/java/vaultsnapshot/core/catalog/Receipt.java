@@ -232,7 +232,7 @@ public record Receipt(
   private static InvalidInputException invalid(String subject, String problem) {
     return new InvalidInputException(
         subject,
-        "the receipt %s. Delete it. The next audit then says how to write a new one"
+        "the receipt %s. Delete this metadata file, but keep its snapshot. The next daily backup audit will report how to recreate the file"
             .formatted(problem));
   }
 }

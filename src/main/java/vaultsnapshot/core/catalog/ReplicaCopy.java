@@ -86,11 +86,11 @@ public record ReplicaCopy(String replica, Instant expectedSince, State state) {
                   + batch);
       case STUCK ->
           Optional.of(
-              "A snapshot has waited more than %d hours for its copy to %s. Check that this bucket exists, and that its Region is available."
+              "A snapshot has waited more than %d hours to be replicated to %s. Check that the replica bucket exists, and that its Region is available."
                   .formatted(MAX_DELAY.toHours(), replica));
       case FAILED ->
           Optional.of(
-              "S3 fails to copy snapshots to %s. Check this bucket's policy, its versioning and its KMS key."
+              "S3 fails to copy snapshots to %s. Check the replica bucket's policy, versioning and KMS key."
                       .formatted(replica)
                   + batch);
     };

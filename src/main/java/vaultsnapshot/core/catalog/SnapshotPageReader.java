@@ -55,7 +55,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
       audit = LastAudit.read(catalog, folder);
     } catch (ExplainedException unreadable) {
       notes.accept(
-          "The last audit can't be read, so a damaged snapshot may be shown as verified. "
+          "The result of the last backup audit can't be read, so a damaged snapshot may be shown as verified. "
               + unreadable.getMessage());
     }
     List<SnapshotPage.Entry> entries = new ArrayList<>();

@@ -118,7 +118,7 @@ final class ClusterSecretReader {
   private Optional<String> findMistake(String extraKey, String method) {
     if (SecretKeyNames.isKnown(extraKey)) {
       return Optional.of(
-          "isn't used by the %s auth method, which reads %s. Remove the key, or set method"
+          "isn't used by the %s auth method, which reads %s. Remove the key, or set 'method' to an auth method that uses it"
               .formatted(method, String.join(", ", usedKeys)));
     }
     return SecretKeyNames.similarTo(extraKey)

@@ -115,7 +115,9 @@ public final class EventReader {
         .ifPresent(given ->
             problems.add(
                 "time",
-                "is " + given + ", which is in the future. Remove time to take a backup now"));
+                "is "
+                    + given
+                    + ", which is in the future. Remove 'time' from the event to take a backup now"));
     return time;
   }
 

@@ -163,13 +163,13 @@ public final class Audit {
     if (snapshots.isEmpty()) {
       problems.add(
           catalog.keyPrefix(),
-          "The bucket contains no snapshot of this cluster. Invoke the snapshot function with {\"detail\":{\"action\":\"check\"}} and follow its answer.");
+          "The bucket contains no snapshot of this cluster. Invoke the snapshot function with {\"detail\":{\"action\":\"check\"}} and fix the problems that it reports.");
     }
     snapshots.forEach(this::checkReceipt);
     for (ListedSnapshot listed : folder.misdated()) {
       problems.add(
           listed.name().key(),
-          "The name has a later time than %s, when the object was stored. So commands and alarms ignore this snapshot, and it never expires. Check the clock of the computer that stored it, and delete it."
+          "The timestamp in the snapshot's name is later than its upload time, %s, so commands and alarms ignore this snapshot, and it never expires. Check the clock of the machine that uploaded it, and delete the snapshot."
               .formatted(listed.storedAt()));
     }
     snapshots.stream()
@@ -179,7 +179,7 @@ public final class Audit {
         .forEach(storageClass ->
             problems.add(
                 catalog.keyPrefix(),
-                "Some snapshots are in the storage class %s. A restore must wait hours for them, and the audit can't verify them. Remove the lifecycle rule that moves them."
+                "Some snapshots are in the storage class %s. A restore must wait hours for them, and the backup audit can't verify them. Remove the lifecycle rule that moves them."
                     .formatted(storageClass)));
     Consumer<String> report = problem -> problems.add(catalog.keyPrefix(), problem);
     problems.check(
@@ -192,7 +192,7 @@ public final class Audit {
     if (!listed.hasReceipt() && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())) {
       problems.add(
           name.key(),
-          "The snapshot has no receipt, because its run was interrupted. To write the receipt, invoke the snapshot function with {\"time\":\"%s\"%s}"
+          "The snapshot has no receipt (.json metadata file), because the backup was interrupted. To write the receipt, invoke the snapshot function with {\"time\":\"%s\"%s}"
               .formatted(
                   name.scheduledAt(),
                   name.label().map(",\"detail\":{\"label\":\"%s\"}"::formatted).orElse("")));
@@ -265,7 +265,7 @@ public final class Audit {
     if (!content.isEmpty()) {
       problems.add(
           catalog.keyPrefix(),
-          "The newest snapshot has content that this release doesn't recognize: %s. Backups continue, but this release may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
+          "The newest snapshot has content that this release doesn't recognize: %s. Backups continue, but this release may be unable to open the new snapshots. Upgrade the stack and the CLI (docs/reference/versions.md)."
               .formatted(String.join(", ", content)));
     }
   }

@@ -31,7 +31,7 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 final class ReadBack {
   /** The defect of a snapshot that can't be read in the time of a whole audit. */
   static final String TOO_SLOW =
-      "The audit can't verify snapshots of this size, because its 15 minutes aren't enough to read one. Verify them on another machine: vault-snapshot verify";
+      "The backup audit can't verify snapshots of this size within Lambda's 15-minute limit. Verify them on another machine: vault-snapshot verify";
 
   private static final Duration INTERVAL = Duration.ofDays(30);
 

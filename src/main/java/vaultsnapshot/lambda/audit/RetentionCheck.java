@@ -182,7 +182,7 @@ record RetentionCheck(
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
       problems.add(
           stay.name().key(),
-          "The snapshot should have expired, but has no tag 'retention'. The next backups add it. If they don't, the snapshot function's log says why.");
+          "The snapshot should have expired, but has no tag 'retention'. The next backup should add the tag. If it doesn't, the snapshot function's log says why.");
     }
     return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
   }

@@ -103,7 +103,7 @@ final class SpareKeyCheck {
     known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
     problems.add(
         spare.key(),
-        "The spare key is gone, so snapshots of its time may need the KMS key. The audit reports this for %d days. %s"
+        "The spare key is gone, so the snapshots that it covered may be unreadable if the KMS key is lost. The backup audit reports this for %d days. %s"
             .formatted(REPORT_LOSS.toDays(), bringBack(spare.key())));
   }
 
@@ -136,7 +136,7 @@ final class SpareKeyCheck {
         .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
       problems.add(
           folder.prefix(),
-          "The cluster's recovery keys may have changed, and the spare keys open only with the earlier ones. %s with the present keys."
+          "The cluster's recovery keys may have changed, and only the previous recovery keys can decrypt the existing spare keys. %s with the current recovery keys."
               .formatted(RUN));
     }
   }

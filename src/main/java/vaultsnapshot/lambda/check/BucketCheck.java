@@ -87,7 +87,7 @@ public record BucketCheck(Bucket bucket) {
     if (!dangerous.isEmpty()) {
       return new Assessment(
           FAILED,
-          "The lifecycle rules %s delete the newest snapshots too, or move them to Glacier, where a restore must wait for hours. Add a filter for the tag '%s', or another prefix."
+          "The lifecycle rules %s delete the newest snapshots too, or move them to Glacier, where a restore must wait for hours. Restrict these rules to objects with the tag '%s', or to a prefix that contains no snapshots."
               .formatted(dangerous, Tier.TAG));
     }
     List<String> differences = differences(rules);

@@ -253,8 +253,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (!isIntact || !others.isEmpty()) {
       throw new ExplainedException(
-          "Someone changed a rate limit quota while client requests were paused, or ended"
-              + " the pause. Their change was kept. Run this command again.");
+          "Someone changed a rate limit quota or ran 'end-pause' while this command was using quotas to block client requests. Their change was kept. Run this command again.");
     }
   }
 

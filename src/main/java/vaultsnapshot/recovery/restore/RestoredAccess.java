@@ -73,7 +73,7 @@ final class RestoredAccess {
   private List<String> describe(ChangedItem item) throws IOException {
     Change change = item.change();
     if (change.subject() == Change.Subject.LOCKED_NAMESPACE) {
-      return List.of("its changes are unknown, because it has its own unseal keys");
+      return List.of("can't be compared, because this namespace has its own unseal keys");
     }
     if (change.kind() == Change.Kind.ADDED) {
       return List.of(item.source().type().isOnlyByName() ? "is no longer revoked" : "is removed");

@@ -110,7 +110,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
 
   private String explain(String title, MetricAlarm alarm) {
     if (stack.isNew(now) && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)) {
-      return "On a new stack, it clears within an hour after you run 'vault-snapshot backup'.";
+      return "On a new stack, this alarm clears within an hour after you run 'vault-snapshot backup'.";
     }
     return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operate/alarms.md.");
   }

@@ -137,7 +137,7 @@ final class BucketStatus {
         count == 0
             ? List.of()
             : List.of(
-                "The audit found problems. Read the newest WARN lines in the stack's log group."));
+                "The backup audit found problems. Read the newest WARN lines in the stack's log group."));
   }
 
   private Health describeAudit(Instant time, long count, List<String> messages) {
@@ -148,7 +148,7 @@ final class BucketStatus {
       problems.add(
           new Problem(
               Severity.WARNING,
-              "No audit has finished for %d hours. Read the audit function's last lines in the stack's log group."
+              "No backup audit has finished for %d hours. Read the audit function's latest entries in the stack's log group."
                   .formatted(MAX_AUDIT_AGE.toHours())));
     }
     for (int i = 0; i < messages.size(); i++) {

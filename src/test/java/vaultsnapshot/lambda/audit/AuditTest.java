@@ -441,7 +441,7 @@ final class AuditTest {
 
     bucket.refusing(1, "GET prod/audit/.*", 403, "AccessDenied");
     reader.page(Optional.empty(), Optional.empty(), 2);
-    assertThat(notes).singleElement().asString().contains("The last audit can't be read");
+    assertThat(notes).singleElement().asString().contains("last backup audit can't be read");
   }
 
   private void damage(String stamp) {

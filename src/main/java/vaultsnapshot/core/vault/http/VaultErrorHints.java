@@ -53,7 +53,7 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. Static seals with different keys need different IDs, so give a new cluster its own current_key_id. If the snapshot's key is lost or differs from the cluster's, follow docs/outage/cluster-lost.md"),
+              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. With a static seal, each key needs its own ID, so give a new cluster its own current_key_id. If the snapshot's key is lost or differs from the cluster's, follow docs/outage/cluster-lost.md"),
           new Hint(
               "snapshot-force",
               "The cluster rejected the snapshot because it was taken with different unseal keys. Initialize a new cluster to restore it into, as described in docs/outage/cluster-lost.md"),

@@ -122,7 +122,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                       secretId.stream().toArray(Secret[]::new)),
               secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
                   ? "secret_id in the AWS secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
-                  : "role_id and secret_id in the AWS secret. The secret_id can be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
+                  : "role_id and secret_id in the AWS secret. The secret_id may be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
           password(mount, user, password);
       case Login.Ldap(String mount, String user, Secret password) ->
@@ -139,7 +139,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
         JsonObject body = awsSigner.apply(aws);
         yield new Attempt(
             request(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
-            "that the role's bound_iam_principal_arn contains the function's role, and server_id in the AWS secret. "
+            "that the role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the AWS secret matches the auth mount's iam_server_id_header_value. "
                 + checkRegion(aws));
       }
     };
@@ -148,7 +148,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String checkRegion(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
-            "Vault must use the STS endpoint of sts_region, which affects every client of this mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+            "Vault must use the STS endpoint of sts_region in the AWS secret. This command sets the endpoint for every client of the auth mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
         .orElse("In the China and GovCloud Regions, sts_region is required");

@@ -163,7 +163,8 @@ public final class SnapshotMerge {
 
   static ExplainedException changedSincePlan(String path) {
     return new ExplainedException(
-        "%s has changed since you started. Run the command again.".formatted(Printable.line(path)));
+        "%s has changed since you started this command. Run the command again."
+            .formatted(Printable.line(path)));
   }
 
   /** Writes the present data without the pause. */

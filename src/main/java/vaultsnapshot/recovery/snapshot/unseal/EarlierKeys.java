@@ -92,7 +92,8 @@ public record EarlierKeys(SnapshotCatalog catalog) {
   private Seal readSeal(SnapshotName name) throws IOException, InterruptedException {
     Optional<BucketObject> version = catalog.find(name);
     if (version.isEmpty()) {
-      throw new ExplainedException("The snapshot was deleted a moment ago.");
+      throw new ExplainedException(
+          "The snapshot was deleted from S3 while this command was running.");
     }
     try (InputStream archive = catalog.open(version.get())) {
       return SnapshotOrigin.readBeginning(archive).seal();
