@@ -35,7 +35,7 @@ import vaultsnapshot.stack.SetupRequest;
 @Command(
     name = "setup",
     mixinStandardHelpOptions = true,
-    header = "Create the function's Vault credentials and fill in samconfig.toml.",
+    header = "Create the function's Vault credentials and edit samconfig.toml.",
     footer = {
       "  vault-snapshot setup --cluster-name production --email ops@example.com",
       "  vault-snapshot setup --cluster-name staging --config-env staging --dry-run"
