@@ -68,6 +68,7 @@ final class ArchitectureTest {
           "recovery.recover.records",
           "recovery.recover.plan",
           "recovery.write",
+          "recovery.write.roles",
           "recovery.write.api",
           "recovery.write.pause",
           "recovery.write.compare",

@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.restore.Stage;
 /** Runs commands in the test's JVM and keeps the output of the last one. */
 public final class TestCommandLine {
   private final Map<String, String> variables;
+  private boolean terminal;
   private Consumer<String> listener = _ -> {};
   private final Output out = new Output();
   private final Output err = new Output();
@@ -38,6 +39,13 @@ public final class TestCommandLine {
 
   public TestCommandLine(Map<String, String> variables) {
     this.variables = Map.copyOf(variables);
+  }
+
+  /** Returns a command line that prompts as it does for a person, but prints plain text. */
+  public static TestCommandLine onTerminal(Map<String, String> variables) {
+    TestCommandLine cli = new TestCommandLine(variables);
+    cli.terminal = true;
+    return cli;
   }
 
   /** Runs an action on the command's thread whenever it prints this text. */
@@ -78,7 +86,7 @@ public final class TestCommandLine {
                 input,
                 new SafeOutput(out),
                 new SafeOutput(err),
-                false,
+                terminal,
                 InstantSource.system()))
         .run(arguments);
   }

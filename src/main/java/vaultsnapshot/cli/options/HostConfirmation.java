@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.options;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -35,10 +36,16 @@ public final class HostConfirmation {
     String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
     String answer =
         confirmed.isPresent() ? confirmed.get() : context.ask(question, "the host name");
-    if (target.hostNames().stream().noneMatch(answer::equalsIgnoreCase)
-        && !otherName.equals(Optional.of(answer))) {
+    if (!otherName.equals(Optional.of(answer))) {
+      requireOneOf(target.hostNames(), answer);
+    }
+  }
+
+  public static void requireOneOf(List<String> hostNames, String answer)
+      throws InvalidInputException {
+    if (hostNames.stream().noneMatch(answer::equalsIgnoreCase)) {
       // The answer can be an unseal key, so the message doesn't repeat it.
-      throw refused("Wrong host name", "expected '%s'".formatted(hostName));
+      throw refused("Wrong host name", "expected '%s'".formatted(hostNames.getFirst()));
     }
   }
 

@@ -23,6 +23,9 @@ final class NoticeTexts {
               .formatted(note.paths(), note.values());
       case OVERWRITE_ASSUMED ->
           "This plan overwrites current values, as if you had passed --overwrite.";
+      case VERSION_CHOSEN_BY_DATE ->
+          "This plan uses version %s, written %s, which Vault still holds. It predates the snapshot, but neither its value nor the secret's metadata was compared with the snapshot."
+              .formatted(note.value(0), note.value(1));
       case NEW_IDS ->
           "Entities, groups and CAs are recreated with new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->

@@ -38,8 +38,7 @@ final class ProblemTexts {
       case OUTSIDE_MOUNTS -> "This record belongs to no mount, so only 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->
           "Nothing under this path can be recovered on its own. Recover the entire mount, or use 'restore'.";
-      case NEEDS_OVERWRITE ->
-          "It has a different value now, and Vault keeps no history of it. To replace it, add --overwrite.";
+      case NEEDS_OVERWRITE -> "It has a different value now. To replace it, add --overwrite.";
       case VERSION_STILL_HELD -> kvCommands(note);
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. Recover that mount in the same run.".formatted(note.paths());
@@ -149,7 +148,7 @@ final class ProblemTexts {
   }
 
   private static String kvCommands(NoteText note) {
-    return "Vault still has this value as version %s. To make it current, run:%s%s"
+    return "Vault still holds version %s, which predates the snapshot but wasn't compared with it. To make it current, run:%s%s"
         .formatted(
             note.value(0),
             Boolean.parseBoolean(note.value(1))

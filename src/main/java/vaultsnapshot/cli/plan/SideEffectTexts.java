@@ -12,6 +12,9 @@ final class SideEffectTexts {
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION -> "version %s stays in its history".formatted(note.values());
       case DESTROYS_VERSIONS -> "with this max_versions, the next write destroys older versions";
+      case EVICTS_VERSIONS ->
+          "max_versions is reached, so Vault permanently deletes version " + note.values();
+      case UNDELETES -> "undeletes version " + note.values();
       case DELETED_AFTER -> "Vault will delete the new version after " + note.values();
       case REPLACES_EXPIRING_VERSION -> "the current version is scheduled for deletion";
       case RENUMBERED -> "version %s becomes version 1".formatted(note.values());

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.HostConfirmation;
+import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.write.pause.PausePlan;
 
@@ -36,13 +36,17 @@ final class PauseOptions {
     }
   }
 
-  /** On a terminal, a wrong {@code --confirm} must show before the key holders are called. */
+  /** A wrong {@code --confirm} stops every run, before any key is entered. */
   void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
-    if (confirmed.isPresent() && access.context().terminal()) {
-      Optional<TargetCluster> target = Task.unlessRefused(() -> TargetCluster.read(access.logIn()));
-      if (target.isPresent()) {
-        HostConfirmation.require(access.context(), target.get(), confirmed, "", Optional.empty());
-      }
+    if (confirmed.isEmpty()) {
+      return;
+    }
+    // A run without a pause must work even if the active node can't be reached directly.
+    boolean matchesAddress =
+        !VaultAddressParser.isLoopback(access.address())
+            && VaultAddressParser.host(access.address()).equalsIgnoreCase(confirmed.get());
+    if (!matchesAddress) {
+      HostConfirmation.requireOneOf(TargetCluster.readHostNames(access.logIn()), confirmed.get());
     }
   }
 }

@@ -122,7 +122,7 @@ record PlanDialog(
     return result;
   }
 
-  private RunResult finish(PlanReport report, RunResult result) {
+  RunResult finish(PlanReport report, RunResult result) {
     runRecord.finish(result);
     Layout.Streams layouts = context().layouts();
     ResultRenderer renderer =

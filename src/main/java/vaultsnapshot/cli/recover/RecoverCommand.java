@@ -115,7 +115,8 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--exact",
-      description = "Keep the original IDs of entities, groups and CAs. Causes brief downtime.")
+      description =
+          "Keep the original IDs of entities, groups and CAs, and write roles as stored records. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

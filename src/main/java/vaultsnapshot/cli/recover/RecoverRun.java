@@ -12,13 +12,16 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.vault.DataApi;
 import vaultsnapshot.core.vault.Polling;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.Planner;
 import vaultsnapshot.recovery.recover.Recovery;
@@ -32,7 +35,9 @@ import vaultsnapshot.recovery.snapshot.Engines;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.write.api.LiveEngine;
+import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.pause.PausePlan;
+import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /** A plan of {@code recover} for one snapshot. Creating it changes nothing. */
 final class RecoverRun implements PreparedRun {
@@ -187,6 +192,9 @@ final class RecoverRun implements PreparedRun {
         !plan.writes().isEmpty()
             || plan.findings().pauseReplacesApi()
             || notices.contains(Notice.OVERWRITE_ASSUMED.note());
+    if (!plan.roles().isEmpty()) {
+      return new Approval(needsYes, Optional.of(inputs.cluster().run().target()));
+    }
     if (needsYes || pause().isPresent()) {
       return new Approval(needsYes, pause().map(PausePlan::target));
     }
@@ -212,11 +220,30 @@ final class RecoverRun implements PreparedRun {
     RunResult result =
         step.run(paused).and(RunResult.of(inPause, plan.summary().skipped(), List.of()));
     try {
-      return result.and(
-          new Recovery(plan, Polling.REAL_TIME)
-              .run(inputs.file().count("Writing", Optional.of(plan.writes().size()))));
+      return result
+          .and(writeRoles())
+          .and(
+              new Recovery(plan, Polling.REAL_TIME)
+                  .run(inputs.file().count("Writing", Optional.of(plan.writes().size()))));
     } finally {
       inputs.file().endCount();
     }
+  }
+
+  /** Like the pause that it replaces, this runs before any mount is moved or tuned. */
+  private RunResult writeRoles() throws IOException, InterruptedException {
+    if (plan.roles().isEmpty()) {
+      return RunResult.of(RunResult.Status.COMPLETE);
+    }
+    DataApi api = inputs.access().logIn().data("");
+    WriteLog log =
+        new WriteLog(api, inputs.file().count("Writing", Optional.of(plan.roles().size())));
+    RoleWrites.run(plan.roles(), api, log);
+    List<Skip> failures =
+        log.failures().entrySet().stream()
+            .map(each ->
+                new Skip(each.getKey(), Skip.Category.FAILED, Problem.ERROR.note(each.getValue())))
+            .toList();
+    return RunResult.of(plan.roles().keySet(), failures, List.of());
   }
 }

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.cli.plan.NoteText;
-import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.recover.RecoverDialog.End;
 import vaultsnapshot.cli.recover.RecoverDialog.Outcome;
 import vaultsnapshot.cli.recover.RecoverDialog.Purpose;
@@ -18,20 +16,18 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.cli.terminal.Folding;
+import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest.Permission;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
-import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 
 /**
  * Opens the snapshot that {@code recover} reads, and older ones for the paths that it lacks. Each
- * has a plan and questions of its own. If Vault still has the wanted version of a KV secret, the
- * search only prints the {@code vault kv} command that brings it back.
+ * has a plan and questions of its own.
  *
  * <p>If Vault has the same as the snapshot, it offers to look for the last different state.
  */
@@ -56,32 +52,22 @@ final class SnapshotSearch implements AutoCloseable {
   }
 
   /** Returns whether everything came back. */
-  boolean recover(RecoveryRequest request) throws IOException, InterruptedException {
+  boolean recover(RecoveryRequest typed) throws IOException, InterruptedException {
     CommandContext context = dialog.context();
+    RecoveryRequest request = typed;
     Outcome outcome;
     String location;
     try (TemporarySnapshot file = fetch(argument)) {
       location = file.location();
       SealedSnapshot sealed = file.read();
-      Optional<Note> advice =
-          !options.needsSinglePlan() && file.isFrom(Optional.of(dialog.target().id()))
-              ? KvAdvice.find(request, sealed.takenAt())
-              : Optional.empty();
-      if (advice.isPresent()) {
-        String path = request.selection().paths().getFirst().path();
-        context.print(
-            request.show(path)
-                + ": Nothing was changed. "
-                + new NoteText(
-                        PlanReport.Operation.RECOVER,
-                        dialog.access().suggestions(location, Optional.empty(), List.of()),
-                        new FullPath(path),
-                        advice.get())
-                    .text());
-        context.print("Then run this command again, to compare the secret's settings too.");
-        return false;
+      HeldVersionOffer held = new HeldVersionOffer(dialog, request, file, sealed.takenAt());
+      if (held.offer()) {
+        return true;
       }
-      try (OpenSnapshot opened = unseal(file, sealed)) {
+      try (OpenSnapshot opened = unsealOrAdvise(file, sealed, held)) {
+        if (context.terminal() && dialog.review().saved().isEmpty()) {
+          request = ApiPathOffer.ask(context, typed, opened).orElse(typed);
+        }
         outcome = dialog.recover(request, file, opened, Purpose.REQUESTED);
         List<String> reasons = outcome.explanations();
         (options.listsAll(context) ? reasons : new Folding(MAX_ABSENT).first(reasons))
@@ -108,6 +94,17 @@ final class SnapshotSearch implements AutoCloseable {
     try (SelectedSnapshot selected = SnapshotSelector.select(dialog.context(), snapshot)) {
       dialog.context().note("Reading " + selected.location());
       return TemporarySnapshot.copyAndHash(dialog.context(), selected);
+    }
+  }
+
+  private OpenSnapshot unsealOrAdvise(
+      TemporarySnapshot file, SealedSnapshot sealed, HeldVersionOffer held)
+      throws IOException, InterruptedException {
+    try {
+      return unseal(file, sealed);
+    } catch (InputEndedException | UnavailableKeyException noKeys) {
+      held.advise();
+      throw noKeys;
     }
   }
 

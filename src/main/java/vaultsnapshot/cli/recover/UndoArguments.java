@@ -19,6 +19,7 @@ record UndoArguments(
     List<String> lines,
     List<String> exclude,
     List<String> oldCredentials,
+    boolean exact,
     TimeWindow window) {
 
   UndoArguments excluding(FullPath path) {
@@ -27,6 +28,7 @@ record UndoArguments(
         lines,
         Stream.concat(exclude.stream(), Stream.of(path.text())).toList(),
         oldCredentials,
+        exact,
         window);
   }
 

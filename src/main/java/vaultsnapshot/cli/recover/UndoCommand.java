@@ -2,6 +2,8 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
@@ -21,6 +24,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.SavedPlan;
 import vaultsnapshot.cli.selection.FutureTime;
+import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TimeConverter;
@@ -41,6 +45,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
     mixinStandardHelpOptions = true,
     header = "Revert the changes between two times, and keep later work.",
     footer = {
+      "  vault-snapshot undo",
       "  vault-snapshot undo 2026-11-22T13:40Z 2026-11-22T13:45Z --dry-run",
       "  vault-snapshot undo 2026-11-22T13:40Z --path identity/"
     },
@@ -48,7 +53,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
         "Reverts what 'diff FROM TO' shows, with the original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
-      List.of("--path", "--paths", "--exclude", "--old-credentials");
+      List.of("--path", "--paths", "--exclude", "--old-credentials", "--exact");
 
   private final CommandContext context;
   private final ScriptInput input;
@@ -56,14 +61,16 @@ public final class UndoCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "FROM",
+      converter = RelativeTime.class,
       arity = "0..1",
       description =
-          "Start at this UTC time, age (2h), label, key or file, from before the incident.")
+          "Start at this UTC time, age (2h), label, key or file, from before the incident. Omit it to pick from a list.")
   private String from = "";
 
   @Parameters(
       index = "1",
       paramLabel = "TO",
+      converter = RelativeTime.class,
       arity = "0..1",
       description = "End at this time or snapshot, from after the incident (default: now).")
   private Optional<String> to = Optional.empty();
@@ -94,6 +101,12 @@ public final class UndoCommand implements Callable<Integer> {
       converter = SecretPath.class,
       description = "Also revert this item's passwords and keys. Repeatable.")
   private List<String> oldCredentials = List.of();
+
+  @Option(
+      names = "--exact",
+      description =
+          "Write roles as stored records instead of through the API. Causes brief downtime.")
+  private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();
 
@@ -129,11 +142,32 @@ public final class UndoCommand implements Callable<Integer> {
       try (VaultClient vault = ClusterAccess.connect(text);
           SnapshotUnsealer unsealer = new SpareKeyOption().unsealer(text)) {
         ClusterAccess access = new ClusterAccess(text, input, vault, unsealer);
+        PlanDialog dialog = new PlanDialog(access, planOptions, pause, false, saved, runRecord);
         RunResult result =
-            undo(arguments, new PlanDialog(access, planOptions, pause, false, saved, runRecord));
+            from.isEmpty() ? pickAndUndo(arguments, dialog) : undo(arguments, dialog);
         return result.status() == RunResult.Status.COMPLETE ? ExitCode.SUCCESS : ExitCode.FAILED;
       }
     }
+  }
+
+  /** Declining a plan returns to the list, so that a wrong guess doesn't need the keys again. */
+  private RunResult pickAndUndo(UndoArguments arguments, PlanDialog dialog)
+      throws IOException, InterruptedException {
+    dialog.checkCluster();
+    IncidentPicker picker = new IncidentPicker(dialog.access());
+    RunResult result = RunResult.of(RunResult.Status.CANCELLED);
+    while (result.status() == RunResult.Status.CANCELLED) {
+      Optional<IncidentPicker.Range> range = picker.pick();
+      if (range.isEmpty()) {
+        dialog.context().print("Nothing was changed.");
+        dialog.runRecord().finish(result);
+        break;
+      }
+      from = range.get().from();
+      to = range.get().to();
+      result = undo(arguments, dialog);
+    }
+    return result;
   }
 
   private RunResult undo(UndoArguments arguments, PlanDialog dialog)
@@ -157,7 +191,8 @@ public final class UndoCommand implements Callable<Integer> {
   }
 
   private UndoArguments readArguments() throws InvalidInputException {
-    if (from.isEmpty()) {
+    if (from.isEmpty()
+        && (to.isPresent() || !context.terminal() || pause.confirmed().isPresent())) {
       throw new InvalidInputException(
           "FROM",
           "is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
@@ -176,6 +211,7 @@ public final class UndoCommand implements Callable<Integer> {
         complete(lines),
         complete(excluded),
         complete(oldCredentials),
+        exact,
         new TimeWindow(TimeConverter.timeOfDay(from), to.flatMap(TimeConverter::timeOfDay)));
   }
 
@@ -188,6 +224,14 @@ public final class UndoCommand implements Callable<Integer> {
 
   private UndoTimes.TypedCommand typedCommand() {
     ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
-    return new UndoTimes.TypedCommand(parsed.originalArgs(), parsed.hasMatchedOption("--confirm"));
+    List<String> words = new ArrayList<>(parsed.originalArgs());
+    // An age such as 2h would select another snapshot when a suggested command is run.
+    for (PositionalParamSpec end : parsed.matchedPositionals()) {
+      Collections.replaceAll(
+          words,
+          end.originalStringValues().getFirst(),
+          end.index().contains(0) ? from : to.orElseThrow());
+    }
+    return new UndoTimes.TypedCommand(words, parsed.hasMatchedOption("--confirm"));
   }
 }

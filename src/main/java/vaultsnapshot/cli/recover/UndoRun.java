@@ -71,7 +71,7 @@ final class UndoRun implements PreparedRun {
     this.arguments = arguments;
     this.choice = arguments.toChoice(inputs.target().namespace()).withholding(withheld);
     this.cluster = inputs.reader().readWithAnyToken();
-    this.plan = inputs.accident().plan(cluster, choice);
+    this.plan = inputs.accident().plan(cluster, choice, arguments.exact());
     this.summary =
         plan.summary()
             .mapChanges(change ->
@@ -211,7 +211,8 @@ final class UndoRun implements PreparedRun {
   }
 
   private Map<FullPath, String> writeThroughApi() throws IOException, InterruptedException {
-    IntConsumer progress = inputs.file().count("Writing", Optional.of(plan.throughApi().size()));
+    IntConsumer progress =
+        inputs.file().count("Writing", Optional.of(plan.throughApi().size() + plan.roles().size()));
     try {
       return new ApiWrites(
               cluster, inputs.access().logIn().data(""), inputs.accident().older(), plan, progress)

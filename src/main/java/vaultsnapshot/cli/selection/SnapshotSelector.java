@@ -11,7 +11,7 @@ import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.NewestSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.config.Labels;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.foreign.ForeignFile;
 
@@ -95,9 +95,8 @@ public final class SnapshotSelector {
       throws IOException, InterruptedException {
     Optional<Instant> until = until(argument);
     if (until.isEmpty()) {
-      return StorageSettings.isValidLabel(argument)
-          ? withLabel(context, store, argument)
-          : store.name(argument);
+      boolean isName = argument.contains("/") || store.catalog().name(argument).isPresent();
+      return isName ? store.name(argument) : withLabel(context, store, argument);
     }
     FutureTime.check(context, argument);
     Optional<SnapshotName> newest =
@@ -117,7 +116,7 @@ public final class SnapshotSelector {
     List<SnapshotName> matches =
         store.catalog().list().stream()
             .map(ListedSnapshot::name)
-            .filter(name -> name.label().equals(Optional.of(label)))
+            .filter(name -> name.manual() && name.label().equals(Labels.normalise(label)))
             .toList();
     if (matches.isEmpty()) {
       throw CatalogConnection.unknownSnapshot(label);

@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import vaultsnapshot.core.errors.ExplainedException;
 
 /** Reads answers from standard input. */
 public final class StandardInput {
@@ -61,7 +60,7 @@ public final class StandardInput {
     try {
       return line.get();
     } catch (ExecutionException failure) {
-      throw new ExplainedException("Standard input ended. Expected " + expected + ".", failure);
+      throw new InputEndedException(expected, failure);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.RaftPeer;
 import vaultsnapshot.core.vault.SnapshotDownload;
@@ -68,6 +69,16 @@ public record TargetCluster(
         origin.newestVersion(),
         origin.nonVoters(),
         new PluginCatalog(cluster));
+  }
+
+  /** Reads only {@link #hostNames}, with any token. A limited token doesn't see the standbys. */
+  public static List<String> readHostNames(VaultSession cluster)
+      throws IOException, InterruptedException {
+    URI address = ownAddress(cluster);
+    Map<String, URI> standbys =
+        Task.unlessRefused(() -> standbys(cluster, cluster.raft().peers(), address))
+            .orElse(Map.of());
+    return hostNames(cluster, addresses(standbys, address));
   }
 
   public boolean openBao() {

@@ -13,6 +13,8 @@ public enum Notice implements Note.Code {
   /** Path: a deleted mount or key. Value: the last snapshot that has it. */
   NEWER_SNAPSHOT,
   OVERWRITE_ASSUMED,
+  /** Values: the number of a KV version, and when it was written. */
+  VERSION_CHOSEN_BY_DATE,
   NEW_IDS,
   EXACT_KEEPS_IDS,
   /** Path: the mount. Value: the equivalent command. */

@@ -8,6 +8,10 @@ public enum SideEffect implements Note.Code {
   /** Value: the current version of a KV secret. */
   KEEPS_VERSION,
   DESTROYS_VERSIONS,
+  /** Values: the versions that the new one pushes out of the history. */
+  EVICTS_VERSIONS,
+  /** Value: the current version of a KV secret. */
+  UNDELETES,
   /** Value: its {@code delete_version_after}. */
   DELETED_AFTER,
   REPLACES_EXPIRING_VERSION,
@@ -79,6 +83,7 @@ public enum SideEffect implements Note.Code {
   boolean isIrreversible() {
     return this == LOSES_VALUE
         || this == DESTROYS_VERSIONS
+        || this == EVICTS_VERSIONS
         || this == DESTROYS_KEY
         || this == REVOKES_LEASES;
   }

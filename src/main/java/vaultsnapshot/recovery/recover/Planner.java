@@ -56,6 +56,8 @@ import vaultsnapshot.recovery.write.pause.PauseContent;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.ClusterIds;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
+import vaultsnapshot.recovery.write.roles.RoleWrite;
+import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /**
  * Makes the plan for one snapshot, in the steps that {@link #plan} lists. Each adds to the {@link
@@ -349,14 +351,18 @@ public final class Planner {
   private RecoveryPlan build(
       Findings all, OnlinePlan throughApi, Map<WantedPath, List<Note>> absent)
       throws IOException, InterruptedException {
-    PauseContent pause = all.pause();
+    Map<FullPath, RoleWrite> roles =
+        all.pause().isEmpty() || request.may(Permission.EXACT)
+            ? Map.of()
+            : RoleWrites.insteadOf(all.pauseParts(), pausePlanner.present(), older.snapshot());
+    PauseContent pause = roles.isEmpty() ? all.pause() : PauseContent.NOTHING;
     List<Wanted.Repair> repairs = findRepairs();
     List<Skip> skipped = new ArrayList<>(online.skipped());
     all.decisions()
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(Findings.pathOf(key))));
     absent.forEach((path, reasons) ->
         skipped.add(new Skip(new FullPath(path.path()), Skip.Category.ABSENT, reasons)));
-    if (!pause.isEmpty()) {
+    if (!pause.isEmpty() || !roles.isEmpty()) {
       skipped.addAll(findObstacles(all, pause));
     }
     List<Note> notices = new ArrayList<>(online.notices(all));
@@ -371,6 +377,7 @@ public final class Planner {
         all,
         throughApi,
         pause,
+        roles,
         repairs,
         List.copyOf(absent.keySet()));
   }
@@ -416,7 +423,10 @@ public final class Planner {
             changes.add(
                 decision
                     .difference()
-                    .asChange(path, Optional.ofNullable(access.get(path)), all.isInPause(key))
+                    .asChange(
+                        path,
+                        Optional.ofNullable(access.get(path)),
+                        !pause.isEmpty() && all.isInPause(key))
                     .noting(
                         key.endsWith(Findings.TWIN)
                             ? List.of(SideEffect.SHARED_PATH.note())

@@ -14,11 +14,13 @@ import vaultsnapshot.recovery.recover.plan.WantedPath;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.pause.PauseContent;
+import vaultsnapshot.recovery.write.roles.RoleWrite;
 
 /**
  * What a recovery will do with one snapshot.
  *
  * @param summary what the user reviews. The other parts are what it takes to write it
+ * @param roles the API writes that replace the pause, if it would write nothing else
  * @param repairs what an earlier run left unfinished
  * @param absent the paths that the snapshot doesn't have
  */
@@ -28,10 +30,14 @@ public record RecoveryPlan(
     Findings findings,
     OnlinePlan online,
     PauseContent pause,
+    Map<FullPath, RoleWrite> roles,
     List<Wanted.Repair> repairs,
     List<WantedPath> absent) {
 
-  /** Returns the items that are written through the API, by their keys in the findings. */
+  /**
+   * Returns the items other than roles that are written through the API, by their keys in the
+   * findings.
+   */
   public Map<String, Difference> writes() {
     Map<String, Difference> writes = new TreeMap<>();
     findings

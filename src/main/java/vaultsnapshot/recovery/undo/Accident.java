@@ -197,10 +197,11 @@ public final class Accident {
   }
 
   /** Plans the undo for a fresh snapshot of the cluster. */
-  public UndoPlan plan(PresentCluster cluster, Choice choice)
+  public UndoPlan plan(PresentCluster cluster, Choice choice, boolean exact)
       throws IOException, InterruptedException {
     ThreeStates states = with(cluster);
-    return new UndoPlanner(older, cluster, states, choice, rest -> merge(states, cluster, rest))
+    return new UndoPlanner(
+            older, cluster, states, choice, exact, rest -> merge(states, cluster, rest))
         .plan(added(choice));
   }
 

@@ -2,8 +2,10 @@ package vaultsnapshot.cli.recover;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,17 +21,23 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.cli.TestCommandLine;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.terminal.CommandContext;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.plan.Reason;
+import vaultsnapshot.recovery.write.roles.RoleTrials;
 import vaultsnapshot.support.fields.FieldTrial;
 import vaultsnapshot.support.fields.FieldTrial.Step;
 import vaultsnapshot.support.fields.FieldTrials;
+import vaultsnapshot.support.servers.LocalCluster;
 import vaultsnapshot.support.servers.PostgresServer;
 
 /**
  * Sets, changes and unsets each writable field that the server's OpenAPI describes, each in an item
  * of its own. {@code diff} must list the item, and {@code recover --overwrite} must undo the
- * change. The server's own answers judge both.
+ * change. The server's own answers judge both. Roles are also reverted through the API, which must
+ * store the original record.
  */
 @Tag("both-products")
 final class EachFieldIT {
@@ -37,10 +45,31 @@ final class EachFieldIT {
   private final Set<String> tried = new HashSet<>();
 
   @AutoClose private final PostgresServer database = PostgresServer.start();
-  @AutoClose private final OperatedCluster vault = new OperatedCluster(1);
+
+  @AutoClose
+  private final OperatedCluster vault =
+      new OperatedCluster(
+          LocalCluster.start(
+              1, configuration -> configuration.addProperty("raw_storage_endpoint", true)));
+
+  @AutoClose private final VaultClient client;
+  private final RoleTrials roles;
+
+  EachFieldIT() throws IOException {
+    CommandContext context =
+        new CommandContext(
+            vault.variables(),
+            InputStream.nullInputStream(),
+            System.out,
+            System.err,
+            false,
+            InstantSource.system());
+    client = ClusterLogin.connect(context);
+    roles = new RoleTrials(vault.admin(), client.data(ClusterLogin.token(context), ""), softly);
+  }
 
   @Test
-  void eachChangeIsListedAndUndone() throws IOException {
+  void eachChangeIsListedAndUndone() throws IOException, InterruptedException {
     FieldTrials trials = new FieldTrials(vault.admin(), database);
     List<List<FieldTrial>> global = trials.createGlobal();
     // The first field of each global item comes last, together with all other items.
@@ -64,6 +93,7 @@ final class EachFieldIT {
         (title, reason) -> softly.fail("Neither tried nor in untried.json: %s %s", title, reason));
     softly.assertThat(tried).hasSizeGreaterThan(300);
     System.out.println("Fields that were tried: " + tried.size());
+    roles.assertEveryKindWasReverted();
     softly.assertAll();
   }
 
@@ -74,13 +104,15 @@ final class EachFieldIT {
         .toList();
   }
 
-  private void tryAll(List<FieldTrial> trials) throws IOException {
+  private void tryAll(List<FieldTrial> trials) throws IOException, InterruptedException {
     for (Step step : Step.values()) {
       trials.forEach(trial -> trial.prepare(step));
       Map<FieldTrial, JsonObject> before = new HashMap<>();
       trials.forEach(trial -> before.put(trial, trial.read()));
       String snapshot = vault.snapshot();
+      roles.remember(trials.stream().map(FieldTrial::path).toList());
       trials.forEach(trial -> trial.change(step));
+      roles.revertChanged();
 
       Map<String, JsonObject> listed = diff(snapshot);
       for (FieldTrial trial : trials) {

@@ -467,19 +467,6 @@ final class RecoverEnginesIT {
 
   @Test
   @Tag("openbao-only")
-  void commandThatUndeletesSurvivesAnyName() {
-    RecoverIT.mount(api, "$(id)", "2");
-    api.post("$(id)/data/it's/db", json("{'data': {'password': 'old'}}"));
-    String file = snapshot("quotes");
-    api.delete("$(id)/data/it's/db");
-
-    recover("$(id)/it's/db", file);
-
-    assertThat(cli.err()).contains("undelete -versions=1 $'$(id)/it\\x27s/db'");
-  }
-
-  @Test
-  @Tag("openbao-only")
   void commandThatEnablesSurvivesAnyName() {
     String file = snapshotWithASecret("$(pwd)", "app");
     api.delete("sys/mounts/$(pwd)");

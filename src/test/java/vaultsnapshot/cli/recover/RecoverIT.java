@@ -40,7 +40,6 @@ import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Notice;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -443,11 +442,7 @@ final class RecoverIT {
     cli.run(answers("yes"), "recover", engine + "/other/", "--snapshot", file, "--json");
 
     JsonPlan plan = JsonPlan.parse(cli.out());
-    if (version.equals("1")) {
-      assertThat(plan.written()).containsExactly(engine + "/other");
-    } else {
-      assertThat(plan.codes(engine + "/other")).contains(Problem.VERSION_STILL_HELD);
-    }
+    assertThat(plan.written()).containsExactly(engine + "/other");
   }
 
   @ParameterizedTest

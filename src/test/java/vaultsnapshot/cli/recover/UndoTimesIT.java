@@ -169,4 +169,12 @@ final class UndoTimesIT {
     assertThat(output(run(command.replace("@", "2025-12-24-upgrade")), 2))
         .contains("Unknown snapshot");
   }
+
+  @Test
+  void suggestedCommandHasNoAgeThatWouldDrift() {
+    long minutes = Duration.between(Instant.parse(DAY + "13:40:00Z"), Instant.now()).toMinutes();
+
+    assertThat(output(run("undo %dm %dm --dry-run".formatted(minutes, minutes - 5)), 2))
+        .containsPattern("undo 2025-12-24T13:4\\S+ prod/20251224T142300Z.snap --dry-run");
+  }
 }

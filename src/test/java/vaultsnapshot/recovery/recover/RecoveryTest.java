@@ -177,6 +177,7 @@ final class RecoveryTest {
         findings,
         new OnlinePlan(List.of(), List.of(), List.of(source), List.of()),
         PauseContent.NOTHING,
+        Map.of(),
         List.of(),
         List.of());
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,11 +204,18 @@ public final class Findings {
 
   /** Returns what the pause writes. */
   public PauseContent pause() {
-    return PauseContent.join(
-        inPause.entrySet().stream()
-            .filter(item -> writes(item.getKey()))
-            .map(Map.Entry::getValue)
-            .toList());
+    return PauseContent.join(List.copyOf(pauseParts().values()));
+  }
+
+  /** Returns what the pause writes for each item. */
+  public Map<FullPath, PauseContent> pauseParts() {
+    Map<FullPath, PauseContent> parts = new LinkedHashMap<>();
+    inPause.forEach((key, content) -> {
+      if (writes(key)) {
+        parts.put(new FullPath(key), content);
+      }
+    });
+    return parts;
   }
 
   public boolean pauseReplacesApi() {

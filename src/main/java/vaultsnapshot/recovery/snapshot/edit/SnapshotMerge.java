@@ -124,7 +124,7 @@ public final class SnapshotMerge {
   }
 
   /** The entries are copied as they are stored, so the cluster must have their keys and format. */
-  private static void requireSameCluster(
+  public static void requireSameCluster(
       OpenSnapshot present, OpenSnapshot older, List<String> copied) throws IOException {
     List<String> prefixes = new ArrayList<>(copied);
     prefixes.add("core/mounts");

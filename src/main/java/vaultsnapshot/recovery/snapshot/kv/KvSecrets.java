@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
@@ -34,6 +35,13 @@ public record KvSecrets(Namespace namespace) {
     for (KvMount mount : listReadable(path, found)) {
       requireComplete(mount);
     }
+  }
+
+  /** Returns whether there is a secret at or below a path. */
+  public boolean hasAnyAt(String path) throws IOException {
+    AtomicBoolean found = new AtomicBoolean();
+    listReadable(path.replaceFirst("/$", ""), _ -> found.set(true));
+    return found.get();
   }
 
   /** Returns the engines that it has read. */

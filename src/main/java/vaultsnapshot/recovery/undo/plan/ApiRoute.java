@@ -69,6 +69,13 @@ final class ApiRoute {
       fields.addAll(
           FieldDiffs.between(SecretState.FIELDS, now.get().settings(), secret.settings()));
       limits.destruction(now.get().versionCount()).ifPresent(remarks::add);
+      if (secret.getsOldValue() && !remarks.contains(SideEffect.LOSES_VALUE.note())) {
+        remarks.addAll(
+            limits.eviction(
+                now.get().version(),
+                now.get().versionCount(),
+                version -> now.get().destroyed().contains(Long.toString(version))));
+      }
     } else if (!secret.getsOldValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
     }

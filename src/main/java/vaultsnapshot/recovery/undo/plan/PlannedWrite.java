@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.write.references.ReferenceChange;
  * A wanted write, with how it is made.
  *
  * @param difference what changes. Its problems are why the cluster can't take the write
- * @param inPause what the pause writes. If that is empty, the API writes the item
+ * @param inPause what a pause would write. If that is empty, the API writes the item
  */
 public record PlannedWrite(
     Wanted wanted, Difference difference, PauseContent inPause, ReferenceChange references) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
@@ -40,6 +41,8 @@ import vaultsnapshot.recovery.write.pause.PresentCluster;
 import vaultsnapshot.recovery.write.references.IdIndexes;
 import vaultsnapshot.recovery.write.references.ReferenceChange;
 import vaultsnapshot.recovery.write.references.ReferenceCheck;
+import vaultsnapshot.recovery.write.roles.RoleWrite;
+import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /** Makes the plan of an undo, in the steps that {@link #plan} lists. Each returns a value. */
 public final class UndoPlanner {
@@ -48,6 +51,7 @@ public final class UndoPlanner {
   private final PresentCluster cluster;
   private final ThreeStates states;
   private final Choice choice;
+  private final boolean exact;
 
   /** Returns what is left to do with a choice. */
   @FunctionalInterface
@@ -58,13 +62,20 @@ public final class UndoPlanner {
   /**
    * @param older the snapshot before the accident
    * @param cluster with the snapshot that is "now" in the three states
+   * @param exact whether roles are written in a pause even if the API could write them
    */
   public UndoPlanner(
-      Engines older, PresentCluster cluster, ThreeStates states, Choice choice, Merger merger) {
+      Engines older,
+      PresentCluster cluster,
+      ThreeStates states,
+      Choice choice,
+      boolean exact,
+      Merger merger) {
     this.older = older;
     this.cluster = cluster;
     this.states = states;
     this.choice = choice;
+    this.exact = exact;
     this.merger = merger;
   }
 
@@ -86,7 +97,12 @@ public final class UndoPlanner {
       refusals.putAll(refused);
       return planWithout(refusals, added, ids);
     }
-    PauseContent pause = PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList());
+    Map<FullPath, RoleWrite> roles =
+        exact ? Map.of() : RoleWrites.insteadOf(pauseParts(writes), cluster, older.snapshot());
+    PauseContent pause =
+        !roles.isEmpty()
+            ? PauseContent.NOTHING
+            : PauseContent.join(writes.stream().map(PlannedWrite::inPause).toList());
     List<Skip> skipped = new ArrayList<>(refused.values());
     merge.leftovers().forEach(leftover -> skipped.add(leftover.asSkip()));
     added.forEach(path -> skipped.add(new Skip(path, Skip.Category.ADDED, Omission.ADDED.note())));
@@ -97,7 +113,18 @@ public final class UndoPlanner {
         Plan.of(
             describe(writes, pause, references), skipped, Notice.ofWholeMounts(pause.engines()), 0),
         writes,
-        pause);
+        pause,
+        roles);
+  }
+
+  private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
+    return writes.stream()
+        .filter(write -> !write.inPause().isEmpty())
+        .collect(
+            Collectors.toMap(
+                PlannedWrite::path,
+                PlannedWrite::inPause,
+                (one, other) -> PauseContent.join(List.of(one, other))));
   }
 
   private List<PlannedChange> describe(
@@ -116,7 +143,7 @@ public final class UndoPlanner {
                 .asChange(
                     write.path(),
                     Optional.ofNullable(access.get(write.path())),
-                    !write.inPause().isEmpty())
+                    !pause.isEmpty() && !write.inPause().isEmpty())
                 .noting(
                     references
                         .deadReferences()

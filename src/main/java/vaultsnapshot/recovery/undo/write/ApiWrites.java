@@ -33,6 +33,7 @@ import vaultsnapshot.recovery.write.api.WriteLog;
 import vaultsnapshot.recovery.write.compare.Difference;
 import vaultsnapshot.recovery.write.compare.LiveComparison;
 import vaultsnapshot.recovery.write.pause.PresentCluster;
+import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /** Makes the writes of a confirmed plan that need no pause. It runs after the pause. */
 public final class ApiWrites {
@@ -62,6 +63,8 @@ public final class ApiWrites {
 
   /** Returns why some writes weren't made, by their paths. */
   public Map<FullPath, String> run() throws IOException, InterruptedException {
+    // Roles were checked against their mounts' current paths and maximum TTLs.
+    RoleWrites.run(plan.roles(), api, log);
     // The settings of KV limit new versions, so they come before the secrets.
     for (Wanted.Settings settings : wanted(Wanted.Settings.class)) {
       log.attempt(settings.item().path(), () -> write(settings));

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
-import vaultsnapshot.recovery.plan.Problem;
 import vaultsnapshot.recovery.plan.Reason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.Fields;
@@ -67,13 +67,19 @@ public final class LiveSecret {
    * Compares it with a secret of the snapshot.
    *
    * @param named whether the user named this secret
-   * @param advises whether to name a {@code vault} command instead, if that does the same
+   * @param prefersUndelete whether to undelete the current version if it is the wanted one
    */
-  public LiveComparison compare(KvSecret wanted, boolean named, boolean advises)
+  public LiveComparison compare(KvSecret wanted, boolean named, boolean prefersUndelete)
       throws IOException, InterruptedException {
     Optional<JsonElement> value = readValue(wanted);
     Difference settings = compareSettings(wanted.settings());
-    Difference difference = compareValue(wanted, value, named, advises).losing(settings.lost());
+    boolean undeletes =
+        prefersUndelete
+            && settings.state() == State.SAME
+            && versionOf(wanted).equals(Optional.of(versions.current()))
+            && canUndelete();
+    Difference difference =
+        (undeletes ? undeletion() : compareValue(wanted, value, named)).losing(settings.lost());
     if (hasMetadata()) {
       difference = difference.seeing(List.of(settings.seen(), versions.current()));
     }
@@ -82,7 +88,40 @@ public final class LiveSecret {
     if (named && !destroyed.isEmpty()) {
       difference = difference.losing(List.of(Reason.DESTROYED_VERSIONS.listing(destroyed)));
     }
-    return new LiveComparison(difference, () -> write(wanted, value));
+    return new LiveComparison(difference, undeletes ? this::undelete : () -> write(wanted, value));
+  }
+
+  /** With delete_version_after, Vault would delete the version again. */
+  boolean canUndelete() throws IOException, InterruptedException {
+    if (!versions.isDeleted(versions.current())
+        || versions.isDestroyed(versions.current())
+        || currentLimits().deletion().isPresent()) {
+      return false;
+    }
+    JsonObject query = Json.of("path", engine.path() + "undelete/" + name);
+    return Task.unlessRefused(() -> engine.api().write("sys/capabilities-self", query)).stream()
+        .flatMap(response -> Json.texts(response, "capabilities").stream())
+        .anyMatch(List.of("root", "update")::contains);
+  }
+
+  Difference undeletion() {
+    return Difference.of(State.MISSING, List.of(SideEffect.UNDELETES.note(versions.current())));
+  }
+
+  void undelete() throws IOException, InterruptedException {
+    engine.write("undelete/" + name, Json.of("versions", List.of(versions.current())));
+  }
+
+  Optional<JsonObject> metadata() {
+    return metadata;
+  }
+
+  SecretVersions versions() {
+    return versions;
+  }
+
+  SecretLimits currentLimits() {
+    return limitsWith(Json.of());
   }
 
   /**
@@ -130,8 +169,7 @@ public final class LiveSecret {
     return Json.text(metadata, "created_time").filter(time -> !time.isEmpty()).map(Instant::parse);
   }
 
-  private Difference compareValue(
-      KvSecret wanted, Optional<JsonElement> value, boolean named, boolean advises) {
+  private Difference compareValue(KvSecret wanted, Optional<JsonElement> value, boolean named) {
     List<FieldDiff> settings =
         hasMetadata() ? compareSettings(wanted.settings()).fields() : List.of();
     SecretLimits limits = limitsWith(wanted.settings());
@@ -143,19 +181,18 @@ public final class LiveSecret {
         return Difference.of(State.SAME, List.of(Omission.SCHEDULED_DELETION.note(end.get())));
       }
       end.ifPresent(_ -> effects.add(SideEffect.REPLACES_EXPIRING_VERSION.note()));
-      return Difference.ofFields(State.DIFFERENT, settings).plus(State.DIFFERENT, effects);
-    }
-    // These commands leave the settings as they are.
-    if (named && advises && keepsSettings) {
-      Optional<Note> advice = versionOf(wanted).flatMap(this::adviceFor);
-      if (advice.isPresent()) {
-        return Difference.because(advice.get());
+      if (end.isPresent() && limits.deletion().isEmpty()) {
+        effects.addAll(versions.evictionBy(limits));
       }
+      return Difference.ofFields(State.DIFFERENT, settings).plus(State.DIFFERENT, effects);
     }
     limits.deletion().ifPresent(effects::add);
     long number = wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
     if (named && engine.isVersioned() && versions.current() == 0 && number > 1) {
       effects.add(SideEffect.RENUMBERED.note(number));
+    }
+    if (value.isEmpty() || !limits.keepsOneVersion()) {
+      effects.addAll(versions.evictionBy(limits));
     }
     if (value.isEmpty()) {
       return Difference.of(State.MISSING, effects).changing(State.MISSING, settings);
@@ -234,37 +271,6 @@ public final class LiveSecret {
     JsonObject live = metadata.orElse(NEW_METADATA).deepCopy();
     live.keySet().retainAll(NEW_METADATA.keySet());
     return new JsonItem(wanted, SETTINGS).differenceTo(live, State.DIFFERENT);
-  }
-
-  /**
-   * Returns how to bring back the version that was the newest at {@code time}, if Vault still has
-   * it. This needs no snapshot. Only a snapshot can show that nothing differs, because the settings
-   * have no versions.
-   *
-   * @param version the version that the user wants instead of the newest
-   */
-  public Optional<Note> adviceFor(Instant time, Optional<Long> version) {
-    return version
-        .or(() -> versions.newestAt(time))
-        .filter(number -> versions.existedAt(number, time))
-        .flatMap(this::adviceFor);
-  }
-
-  /** Returns how to make a version current that Vault still has, if it isn't. */
-  private Optional<Note> adviceFor(long version) {
-    if (versions.isDestroyed(version)) {
-      return Optional.empty();
-    }
-    boolean undelete = versions.isDeleted(version);
-    boolean rollback = version != versions.current();
-    if (!undelete && !rollback) {
-      return Optional.empty();
-    }
-    if (limitsWith(Json.of()).deletion().isPresent()) {
-      // Vault would delete the version again, and its commands don't say so.
-      return Optional.empty();
-    }
-    return Optional.of(Problem.VERSION_STILL_HELD.note(version, undelete, rollback));
   }
 
   /**

@@ -3,7 +3,10 @@ package vaultsnapshot.recovery.write.api;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Note;
@@ -51,6 +54,20 @@ public record SecretLimits(JsonObject present, JsonObject wanted, JsonObject eng
   public Optional<Note> destruction(int versions) {
     return Optional.of(SideEffect.DESTROYS_VERSIONS.note())
         .filter(_ -> limitWith(wanted) != limitWith(present) && versions > limitWith(wanted));
+  }
+
+  /** Names the versions that a new one pushes out of the history, unless they are destroyed. */
+  public List<Note> eviction(long current, int count, LongPredicate isDestroyed) {
+    // If the token can't read the engine's limit, a truncated history reveals it.
+    long limit =
+        engine.isEmpty() && count < current
+            ? Math.min(count, limitWith(wanted))
+            : limitWith(wanted);
+    return SideEffect.EVICTS_VERSIONS.ifAny(
+        LongStream.rangeClosed(current - count + 1, Math.min(current, current + 1 - limit))
+            .filter(isDestroyed.negate())
+            .boxed()
+            .toList());
   }
 
   private long limitWith(JsonObject own) {

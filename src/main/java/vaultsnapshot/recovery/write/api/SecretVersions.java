@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import vaultsnapshot.recovery.plan.Note;
 
 /** The versions of a KV v2 secret that the live cluster still has. */
 final class SecretVersions {
@@ -59,6 +60,11 @@ final class SecretVersions {
         .toList();
   }
 
+  List<Note> evictionBy(SecretLimits limits) {
+    return limits.eviction(
+        current, count(), version -> !versions.has(Long.toString(version)) || isDestroyed(version));
+  }
+
   boolean isReadable(long version) {
     return !isDestroyed(version) && !isDeleted(version);
   }
@@ -87,7 +93,7 @@ final class SecretVersions {
         .toList();
   }
 
-  private Instant createdTime(long version) {
+  Instant createdTime(long version) {
     return Instant.parse(field(version, "created_time"));
   }
 

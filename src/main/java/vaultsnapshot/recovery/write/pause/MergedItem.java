@@ -89,7 +89,7 @@ public record MergedItem(
    * Unlocks a login, rotates a password, builds revocation lists or tries a connection. Returns
    * what doesn't work yet, and what to do about it.
    */
-  List<String> activate(DataApi api) throws InterruptedException {
+  public List<String> activate(DataApi api) throws InterruptedException {
     Mount mount = engine.mount();
     String last = name.substring(name.indexOf('/') + 1);
     try {

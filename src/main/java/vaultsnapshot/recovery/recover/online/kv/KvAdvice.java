@@ -4,27 +4,26 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
 import vaultsnapshot.recovery.recover.plan.WantedPath;
+import vaultsnapshot.recovery.write.api.HeldVersion;
 import vaultsnapshot.recovery.write.api.LiveEngine;
-import vaultsnapshot.recovery.write.api.LiveSecret;
 
 /** Finds out without any key whether Vault itself still has the wanted version of a secret. */
 public final class KvAdvice {
   private KvAdvice() {}
 
   /**
-   * Returns how to bring back a single secret's value at {@code time} with {@code vault}, if the
-   * request is one for that.
+   * Returns the version that was current at {@code time}, if the request is for a single secret.
    */
-  public static Optional<Note> find(RecoveryRequest request, Instant time)
+  public static Optional<HeldVersion> find(RecoveryRequest request, Instant time)
       throws IOException, InterruptedException {
     List<WantedPath> paths = request.selection().paths();
     WantedPath wanted = paths.getFirst();
     if (request.may(RecoveryRequest.Permission.WHOLE)
         || request.overwrite()
         || paths.size() > 1
+        || !request.selection().excluded().isEmpty()
         || wanted.isFolder()
         || wanted.isCopy()) {
       return Optional.empty();
@@ -35,7 +34,6 @@ public final class KvAdvice {
       return Optional.empty();
     }
     String name = path.substring(engine.get().path().length());
-    return new LiveSecret(engine.get(), name, engine.get().readConfig())
-        .adviceFor(time, request.version());
+    return HeldVersion.find(engine.get(), name, time, request.version());
   }
 }

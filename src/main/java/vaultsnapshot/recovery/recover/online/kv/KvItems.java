@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Notice;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.online.item.ApiItems;
 import vaultsnapshot.recovery.recover.online.item.OnlineEngine;
 import vaultsnapshot.recovery.recover.plan.Findings;
@@ -132,7 +133,14 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
         target -> {
           KvSecret wanted = secret.read();
           LiveSecret live = new LiveSecret(source.live, target, engineConfig);
-          LiveComparison comparison = live.compare(wanted, isNamed, !source.request.overwrite());
+          LiveComparison comparison =
+              live.compare(wanted, isNamed, isNamed && !source.request.overwrite());
+          if (comparison.difference().has(SideEffect.KEEPS_VERSION) && needsOverwrite(name)) {
+            comparison =
+                comparison.with(
+                    Difference.because(Problem.NEEDS_OVERWRITE.note())
+                        .changing(State.FINAL, comparison.difference().fields()));
+          }
           boolean isAtOldPlace =
               !source.isCopy() && source.live.uuid().equals(source.engine.uuid());
           return isAtOldPlace
@@ -146,6 +154,14 @@ public final class KvItems implements ApiItems, KvSecrets.SecretFilter {
                 State.MISSING,
                 new SecretLimits(Json.of(), secret.read().settings(), engineConfig)
                     .deletion().stream().toList()));
+  }
+
+  /** A saved diff also lists intended changes, so its lines don't replace a readable value. */
+  private boolean needsOverwrite(String name) {
+    String path = source.engine.fullPath() + name;
+    return !source.request.overwrite()
+        && source.request.selection().names(path)
+        && !source.request.typed().names(path);
   }
 
   @Override

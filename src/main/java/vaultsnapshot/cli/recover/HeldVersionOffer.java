@@ -1,0 +1,100 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.plan.Line;
+import vaultsnapshot.cli.plan.NoteText;
+import vaultsnapshot.cli.plan.PlanRenderer;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.Suggestions;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.online.kv.KvAdvice;
+import vaultsnapshot.recovery.recover.plan.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.FullPath;
+import vaultsnapshot.recovery.write.api.HeldVersion;
+import vaultsnapshot.recovery.write.compare.LiveComparison;
+
+/** What {@code recover} can do for one KV v2 secret without decrypting the snapshot. */
+record HeldVersionOffer(
+    RecoverDialog dialog, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+
+  /** Returns whether the user accepted the version that Vault still holds, and it was written. */
+  boolean offer() throws IOException, InterruptedException {
+    if (!dialog.review().isInteractive()
+        || dialog.review().options().needsSinglePlan()
+        || request.typed().paths().isEmpty()) {
+      return false;
+    }
+    Optional<HeldVersion> held = find();
+    Optional<LiveComparison> write =
+        held.isEmpty()
+            ? Optional.empty()
+            : Task.unlessRefused(held.get()::plan).orElse(Optional.empty());
+    if (write.isEmpty()) {
+      return false;
+    }
+    PlannedChange change = write.get().difference().asChange(path(), Optional.empty(), false);
+    PlanReport report =
+        report(Plan.of(List.of(change), List.of(), List.of(held.get().caveat()), 0));
+    CommandContext context = dialog.context();
+    Layout layout = context.layouts().out();
+    Line.print(
+        new PlanRenderer(report, layout, context.clock().instant()).complete(),
+        context.out(),
+        layout);
+    context.print("Answer n to decrypt the snapshot and compare first.");
+    if (!context.confirms("Apply?")) {
+      return false;
+    }
+    write.get().write().run();
+    dialog.review().finish(report, RunResult.of(List.of(path()), List.of(), List.of()));
+    return true;
+  }
+
+  /** Prints the {@code vault kv} commands for that version, if there is one. */
+  void advise() throws IOException, InterruptedException {
+    Optional<HeldVersion> held = find();
+    if (held.isPresent()) {
+      NoteText advice =
+          new NoteText(PlanReport.Operation.RECOVER, suggestions(), path(), held.get().advice());
+      dialog
+          .context()
+          .print(request.show(path().text()) + ": Nothing was changed. " + advice.text());
+    }
+  }
+
+  private Optional<HeldVersion> find() throws IOException, InterruptedException {
+    return file.isFrom(Optional.of(dialog.target().id()))
+        ? KvAdvice.find(request, takenAt)
+        : Optional.empty();
+  }
+
+  private FullPath path() {
+    return new FullPath(request.selection().paths().getFirst().path());
+  }
+
+  private Suggestions suggestions() {
+    return dialog.access().suggestions(file.location(), Optional.empty(), List.of());
+  }
+
+  private PlanReport report(Plan plan) {
+    return new PlanReport(
+        PlanReport.Operation.RECOVER,
+        dialog.target(),
+        List.of(new PlanReport.Snapshot(file.location(), file.sha256(), takenAt)),
+        TimeWindow.UNLIMITED,
+        plan,
+        Optional.empty(),
+        List.of(),
+        suggestions());
+  }
+}

@@ -1,0 +1,86 @@
+package vaultsnapshot.recovery.write.roles;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/** Decides whether the server would store a role unchanged. In any doubt, the answer is no. */
+record RoleCheck(RoleKind kind, String name, boolean openBao) {
+  private static final List<String> CONSTRAINTS =
+      List.of(
+          "token_bound_cidrs",
+          "bind_secret_id",
+          "secret_id_bound_cidrs",
+          "bound_audiences",
+          "bound_subject",
+          "bound_claims");
+
+  /** Returns whether the role has only known fields, in the server's current format. */
+  boolean isUnderstood(JsonObject role) {
+    return role.keySet().stream().allMatch(field -> isKnown(role, field))
+        && kind.defaulted(openBao).stream()
+            .allMatch(field ->
+                role.get(field) instanceof JsonPrimitive value && !value.getAsString().isEmpty())
+        // The server stores a malformed CIDR in quotes, and adds more with each write.
+        && Json.texts(role, "token_bound_cidrs").stream()
+            .allMatch(cidr -> cidr.matches("[0-9a-f.:/]+"));
+  }
+
+  private boolean isKnown(JsonObject role, String field) {
+    JsonElement value = role.get(field);
+    return switch (field) {
+      case "name" -> value.equals(new JsonPrimitive(name));
+      case "key_type" -> value.equals(new JsonPrimitive("ca"));
+      case "role_version" -> value.equals(new JsonPrimitive(openBao ? 4 : 3));
+      default ->
+          !Fields.isSet(value)
+              || kind.credentials().contains(field)
+              || (kind.writable().contains(field)
+                  && (!kind.isDeprecated(field) || value.equals(role.get("token_" + field))));
+    };
+  }
+
+  /** Deprecated fields and per-field endpoints can store values that a full write rejects. */
+  boolean passesValidation(JsonObject role) {
+    long ttl = Json.wholeNumber(role, "token_ttl").orElse(0L);
+    long maxTtl = Json.wholeNumber(role, "token_max_ttl").orElse(0L);
+    boolean bindsTwice =
+        StoredRole.isSet(role, "token_strictly_bind_ip")
+            && StoredRole.isSet(role, "token_bound_cidrs");
+    return (maxTtl == 0 || ttl <= maxTtl)
+        && !bindsTwice
+        && hasValidTokenType(role)
+        && hasValidClaims(role)
+        && hasConstraint(role);
+  }
+
+  private boolean hasValidTokenType(JsonObject role) {
+    return kind == RoleKind.TOKEN
+        || switch (Json.text(role, "token_type").orElse("default")) {
+          case "default", "service" -> true;
+          case "batch" ->
+              !StoredRole.isSet(role, "token_period") && !StoredRole.isSet(role, "token_num_uses");
+          default -> false;
+        };
+  }
+
+  private boolean hasConstraint(JsonObject role) {
+    boolean needsOne =
+        kind == RoleKind.APPROLE || Json.text(role, "role_type").equals(Optional.of("jwt"));
+    return !needsOne || CONSTRAINTS.stream().anyMatch(field -> StoredRole.isSet(role, field));
+  }
+
+  private static boolean hasValidClaims(JsonObject role) {
+    return !Json.text(role, "bound_claims_type").equals(Optional.of("glob"))
+        || Json.objectOrEmpty(role, "bound_claims").asMap().values().stream()
+            .flatMap(claim ->
+                claim instanceof JsonArray list ? list.asList().stream() : Stream.of(claim))
+            .allMatch(claim -> claim instanceof JsonPrimitive value && value.isString());
+  }
+}

@@ -1,0 +1,172 @@
+package vaultsnapshot.recovery.write.roles;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.snapshot.Mount;
+import vaultsnapshot.recovery.snapshot.items.ItemTable;
+
+/** The kinds of roles that one API request can revert. Fields have their names in the API. */
+@SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+enum RoleKind {
+  APPROLE(
+      "auth/approle",
+      "role/",
+      "role/",
+      """
+      policies period bind_secret_id secret_id_num_uses secret_id_ttl secret_id_bound_cidrs\
+      """,
+      /* credentials= */ "role_id hmac_key lower_case_role_name secret_id_prefix",
+      /* defaulted= */ "bind_secret_id"),
+  USERPASS(
+      "auth/userpass",
+      "user/",
+      "users/",
+      "policies ttl max_ttl bound_cidrs",
+      /* credentials= */ "password_hash password",
+      /* defaulted= */ ""),
+  KUBERNETES(
+      "auth/kubernetes",
+      "role/",
+      "role/",
+      """
+      policies ttl max_ttl period num_uses bound_cidrs bound_service_account_names
+      bound_service_account_namespaces bound_service_account_namespace_selector audience
+      alias_name_source\
+      """,
+      /* credentials= */ "",
+      /* defaulted= */ "alias_name_source"),
+  JWT(
+      "auth/(jwt|oidc)",
+      "role/",
+      "role/",
+      """
+      policies ttl max_ttl period num_uses bound_cidrs role_type expiration_leeway
+      not_before_leeway clock_skew_leeway bound_audiences bound_subject bound_claims_type
+      bound_claims claim_mappings oauth2_metadata user_claim groups_claim oidc_scopes
+      allowed_redirect_uris callback_mode poll_interval verbose_oidc_logging max_age
+      user_claim_json_pointer oidc_disable_confirmation token_policies_template_claims\
+      """,
+      /* credentials= */ "",
+      /* defaulted= */ "role_type bound_claims_type openbao:callback_mode"),
+  CERT(
+      "auth/cert",
+      "cert/",
+      "certs/",
+      """
+      policies ttl max_ttl period bound_cidrs certificate display_name allowed_names
+      allowed_common_names allowed_dns_sans allowed_email_sans allowed_uri_sans
+      allowed_organizational_units allowed_organizations required_extensions
+      allowed_metadata_extensions ocsp_ca_certificates ocsp_enabled ocsp_servers_override
+      ocsp_fail_open ocsp_query_all_servers ocsp_this_update_max_age ocsp_max_retries\
+      """,
+      /* credentials= */ "",
+      /* defaulted= */ "name display_name vault:ocsp_max_retries"),
+  TOKEN(
+      "system",
+      "token/roles/",
+      "auth/token/roles/",
+      """
+      token_bound_cidrs token_explicit_max_ttl token_no_default_policy token_num_uses
+      token_period token_type period explicit_max_ttl bound_cidrs allowed_policies
+      disallowed_policies allowed_policies_glob disallowed_policies_glob orphan path_suffix
+      renewable allowed_entity_aliases\
+      """,
+      /* credentials= */ "",
+      /* defaulted= */ "name token_type renewable"),
+  DATABASE(
+      "database",
+      "role/",
+      "roles/",
+      """
+      db_name creation_statements revocation_statements rollback_statements renew_statements
+      default_ttl max_ttl credential_type\
+      """,
+      /* credentials= */ "",
+      /* defaulted= */ ""),
+  SSH(
+      "ssh",
+      "roles/",
+      "roles/",
+      """
+      key_type default_user default_user_template allowed_users allowed_users_template
+      allowed_domains allowed_domains_template max_ttl ttl default_critical_options
+      default_extensions default_extensions_template allowed_critical_options
+      allowed_extensions allow_user_certificates allow_host_certificates allow_bare_domains
+      allow_subdomains allow_user_key_ids allow_empty_principals
+      allow_commas_in_identity_templates allow_wildcards_in_identity_templates key_id_format
+      allowed_user_key_lengths algorithm_signer not_before_duration issuer_ref\
+      """,
+      /* credentials= */ "",
+      /* defaulted= */ "role_version key_type ttl max_ttl algorithm_signer not_before_duration openbao:issuer_ref");
+
+  /** Common to all auth methods except the token store. */
+  private static final String TOKEN_FIELDS =
+      """
+      token_bound_cidrs token_explicit_max_ttl token_max_ttl token_no_default_policy
+      token_num_uses token_period token_policies token_type token_ttl token_strictly_bind_ip
+      alias_metadata\
+      """;
+
+  private final String mountType;
+  private final String storagePrefix;
+  private final String apiPrefix;
+  private final List<String> writable;
+  private final String credentials;
+  private final String defaulted;
+
+  RoleKind(
+      String mountType,
+      String storagePrefix,
+      String apiPrefix,
+      String writable,
+      String credentials,
+      String defaulted) {
+    this.mountType = mountType;
+    this.storagePrefix = storagePrefix;
+    this.apiPrefix = apiPrefix;
+    this.writable = words(mountType.startsWith("auth/") ? writable + " " + TOKEN_FIELDS : writable);
+    this.credentials = credentials;
+    this.defaulted = defaulted;
+  }
+
+  /** Finds the kind of a record by its key below the mount. */
+  static Optional<RoleKind> of(Mount mount, String key) {
+    return Stream.of(values())
+        .filter(kind -> ItemTable.kindOf(mount).matches(kind.mountType))
+        .filter(kind -> key.matches(kind.storagePrefix + "[^/]+"))
+        .findFirst();
+  }
+
+  /**
+   * Returns a role's path in its namespace. Token roles are stored in sys/, but not served there.
+   */
+  String apiPath(Mount mount, String role) {
+    return (this == TOKEN ? "" : mount.path()) + apiPrefix + role;
+  }
+
+  List<String> writable() {
+    return writable;
+  }
+
+  /** Returns the fields that are never sent, so the role must still exist with the same values. */
+  List<String> credentials() {
+    return words(credentials);
+  }
+
+  /** Returns the fields that a write fills in, and that a record in an older format lacks. */
+  List<String> defaulted(boolean openBao) {
+    return words(defaulted.replace(openBao ? "openbao:" : "vault:", "")).stream()
+        .filter(field -> !field.contains(":"))
+        .toList();
+  }
+
+  /** Returns whether a field is the deprecated twin of a {@code token_*} field. */
+  boolean isDeprecated(String field) {
+    return writable().contains("token_" + field);
+  }
+
+  private static List<String> words(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split("\\s+"));
+  }
+}

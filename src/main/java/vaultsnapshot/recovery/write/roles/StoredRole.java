@@ -1,0 +1,126 @@
+package vaultsnapshot.recovery.write.roles;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import vaultsnapshot.recovery.snapshot.items.Fields;
+
+/** Translates a role's stored record into the names and units of the API. */
+final class StoredRole {
+  private static final Map<String, String> IRREGULAR_NAMES =
+      Map.of(
+          "AllowedDNSSANs",
+          "allowed_dns_sans",
+          "AllowedURISANs",
+          "allowed_uri_sans",
+          "allowed_user_key_types_lengths",
+          "allowed_user_key_lengths",
+          "renewal_statements",
+          "renew_statements");
+
+  /** The other credential types come with a credential_config, which a write can't clear. */
+  private static final Map<String, List<String>> ENUMS =
+      Map.of(
+          "token_type",
+          List.of("default", "service", "batch", "default-service", "default-batch"),
+          "credential_type",
+          List.of("password"));
+
+  private static final Set<String> MAPS =
+      Set.of(
+          "alias_metadata",
+          "bound_claims",
+          "claim_mappings",
+          "default_extensions",
+          "default_critical_options",
+          "allowed_user_key_lengths");
+
+  private static final Pattern DURATION_FIELD =
+      Pattern.compile("(.*_)?(ttl|period|leeway|max_age|duration)");
+
+  private StoredRole() {}
+
+  /** Returns nothing if the API can't express one of the values. */
+  static Optional<JsonObject> toApi(RoleKind kind, JsonObject record) {
+    JsonObject flat = record.deepCopy();
+    if (kind == RoleKind.DATABASE) {
+      // Vault 2.0 fills in the name on updates only.
+      flat.remove("name");
+      if (flat.remove("statements") instanceof JsonObject statements) {
+        statements.asMap().forEach((name, value) -> flat.add(name + "_statements", value));
+      }
+    }
+    JsonObject role = new JsonObject();
+    for (String stored : flat.keySet()) {
+      String field = IRREGULAR_NAMES.getOrDefault(stored, snakeCase(stored));
+      Optional<JsonElement> value = convert(field, flat.get(stored));
+      if (value.isEmpty() || role.has(field)) {
+        return Optional.empty();
+      }
+      role.add(field, value.get());
+    }
+    return Optional.of(role);
+  }
+
+  /** Returns whether a value differs from what the server assumes for a missing field. */
+  static boolean isSet(JsonObject role, String field) {
+    return Fields.isSet(role.get(field)) && !role.get(field).equals(zero(field, role.get(field)));
+  }
+
+  /** Returns the value that clears a field. The server would ignore a null. */
+  static JsonElement zero(String field, @Nullable JsonElement example) {
+    List<String> names = ENUMS.get(field);
+    if (names != null) {
+      return new JsonPrimitive(names.getFirst());
+    }
+    if (example instanceof JsonPrimitive value) {
+      if (value.isBoolean()) {
+        return new JsonPrimitive(false);
+      }
+      return value.isNumber() ? new JsonPrimitive(0) : new JsonPrimitive("");
+    }
+    return MAPS.contains(field) ? new JsonObject() : new JsonArray();
+  }
+
+  private static Optional<JsonElement> convert(String field, JsonElement value) {
+    if (!(value instanceof JsonPrimitive primitive)) {
+      return Optional.of(value);
+    }
+    String text = primitive.getAsString();
+    if (DURATION_FIELD.matcher(field).matches()) {
+      return seconds(primitive).map(JsonPrimitive::new);
+    }
+    List<String> names = ENUMS.get(field);
+    if (names != null) {
+      return text.matches("\\d") && primitive.getAsInt() < names.size()
+          ? Optional.of(new JsonPrimitive(names.get(primitive.getAsInt())))
+          : Optional.empty();
+    }
+    // The API rejects some negative numbers, and reads others back differently.
+    return Optional.of(value).filter(_ -> !primitive.isNumber() || text.matches("\\d{1,15}"));
+  }
+
+  /** SSH roles store TTLs as text, such as 10m0s. All other durations are in nanoseconds. */
+  private static Optional<Long> seconds(JsonPrimitive duration) {
+    String text = duration.getAsString();
+    if (duration.isNumber() && text.matches("0|\\d{1,9}0{9}")) {
+      return Optional.of(Duration.ofNanos(duration.getAsLong()).toSeconds());
+    }
+    return text.matches("((\\d{1,6}h)?[1-5]?\\dm)?[1-5]?\\ds")
+        ? Optional.of(Duration.parse("PT" + text).toSeconds())
+        : Optional.empty();
+  }
+
+  private static String snakeCase(String name) {
+    return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+  }
+}
