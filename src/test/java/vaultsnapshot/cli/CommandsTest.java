@@ -157,7 +157,7 @@ final class CommandsTest {
         "inspect|SNAPSHOT_BUCKET",
         "snapshot --accept-rebuild|VAULT_TOKEN",
         "snapshot --secret-file login.json|--secret-file: no longer exists. Set VAULT_TOKEN",
-        "verify 21.12.2026|write a UTC date or time as 2026-11-22",
+        "verify 21.12.2026|specify a valid UTC date or time, such as 2026-11-22",
         "verify no-such-file|There is no file 'no-such-file'",
         "verify src/test|is a directory, not a file",
         "verify s3://bucket|Unknown snapshot 's3://bucket'"

@@ -78,7 +78,8 @@ public final class DiffCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Count the changes up to each snapshot since then: " + TimeConverter.FORMS)
+      description =
+          "Count the changes between consecutive snapshots since TIME: " + TimeConverter.FORMS)
   private Optional<Instant> since = Optional.empty();
 
   @Option(

@@ -99,13 +99,14 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   }
 
   private String uncovered(UncoveredTime time, String typedFrom) {
-    return "This doesn't cover the time from %s to %s. %s, run:\n  %s diff %s%s%s%s"
+    return "This diff doesn't cover the time from %s to %s. %s, run:\n  %s diff %s%s%s%s"
         .formatted(
             time.snapshotTime(),
             time.asked(),
             time.next()
                 .map(next ->
-                    "The next snapshot is from %s. To compare up to that".formatted(next.time()))
+                    "The next snapshot is from %s. To compare with that snapshot"
+                        .formatted(next.time()))
                 .orElse("There is no later snapshot yet. To compare with the running cluster"),
             CommandContext.program(),
             Printable.shellWord(typedFrom),
@@ -142,7 +143,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
             : table.text());
     for (Interval interval : intervals) {
       notes(interval.diff())
-          .forEach(note -> context.note("Until " + interval.until() + ": " + note));
+          .forEach(note -> context.note("Interval ending " + interval.until() + ": " + note));
     }
     explainScope(intervals.stream().allMatch(interval -> interval.diff().changes().isEmpty()));
     intervals.stream()
@@ -150,7 +151,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
         .max(Comparator.comparingLong(interval -> interval.diff().count(Kind.DELETED)))
         .ifPresent(worst ->
             context.note(
-                "To see the changes until %s, run:\n  %s diff %s %s%s%s"
+                "To list the changes in the interval ending %s, run:\n  %s diff %s %s%s%s"
                     .formatted(
                         worst.until(),
                         CommandContext.program(),
@@ -203,7 +204,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
     if (isEmpty && !scope.path().isEmpty()) {
       context.note(
-          "Nothing differs at %s, or it doesn't exist. Type a KV path as for 'vault kv get', without data/."
+          "No changes found under %s. If you expected some, check the path. KV paths omit data/, as in 'vault kv get'."
               .formatted(Printable.shellWord(scope.path())));
     }
   }
@@ -269,7 +270,8 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   private static List<String> notes(SnapshotDiff diff) {
     List<String> notes = new ArrayList<>();
     if (diff.from().isAfter(diff.to())) {
-      notes.add("The first snapshot is the newer one, so + marks what was deleted.");
+      notes.add(
+          "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted.");
     }
     if (diff.otherCluster()) {
       notes.add("The snapshots come from different clusters.");
@@ -282,11 +284,11 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
     if (diff.paused()) {
       notes.add(
-          "Rate limit quotas aren't compared: one snapshot was taken while 'recover' had lowered them to pause the clients.");
+          "Rate limit quotas aren't compared: one snapshot was taken while 'recover' had temporarily lowered them to block client requests.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(
-          "These records of the cluster itself differ: "
+          "These internal storage entries differ: "
               + Printable.line(someOf(diff.coreRecords(), ", ")));
     }
     return notes;

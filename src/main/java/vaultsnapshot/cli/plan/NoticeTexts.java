@@ -11,9 +11,9 @@ final class NoticeTexts {
   static String of(Notice code, NoteText note) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          "The snapshots span more than your times, so intended changes may be reverted too. Only KV v2 writes are dated; check the other paths yourself. Data written and then lost within the span can't be recovered.";
+          "The snapshots span a longer period than you asked for, so intended changes may be reverted too. Only KV v2 writes have timestamps; check other paths yourself. Data that is in neither snapshot can't be recovered.";
       case SERVER_UPGRADED ->
-          "The server was upgraded from %s to %s in this period. Known effects of upgrades are kept. If the plan has changes that nobody made, exclude them."
+          "The server was upgraded from %s to %s in this period. Changes known to come from an upgrade aren't reverted. If the plan lists others that the upgrade caused, exclude them."
               .formatted(note.note().values().getFirst(), note.note().values().getLast());
       case OTHER_CLUSTER ->
           "Warning: The snapshot is from another cluster, %s (ID %s). Unless you have rebuilt the cluster, check VAULT_ADDR and the snapshot."
@@ -56,9 +56,9 @@ final class NoticeTexts {
       case ISSUED_SINCE ->
           "Secret IDs (%s) and tokens (%s) issued since the first snapshot remain valid: 'undo' doesn't lock out an attacker."
               .formatted(note.value(0), note.value(1));
-      case LOST_WRITES -> "Warning: Other writes made during the pause may be lost.";
+      case LOST_WRITES -> "Warning: Other writes made during the downtime may be lost.";
       case CLUSTER_NEEDS_ATTENTION ->
-          "A node is out of date, or clients may still be paused. See the messages above.";
+          "A node may lack the recovered data, or client requests may still be paused. See the messages above.";
     };
   }
 

@@ -35,10 +35,12 @@ final class ProblemTexts {
               .formatted(note.ownPath(), note.count(0, "secret"));
       case IS_NAMESPACE -> "This is a namespace. Specify the mounts or items in it.";
       case NAMESPACE_UNAVAILABLE -> "Its namespace doesn't exist, or your token can't use it.";
-      case OUTSIDE_MOUNTS -> "This record belongs to no mount, so only 'restore' can recover it.";
+      case OUTSIDE_MOUNTS ->
+          "This storage entry belongs to no mount, so only 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->
           "Nothing under this path can be recovered on its own. Recover the entire mount, or use 'restore'.";
-      case NEEDS_OVERWRITE -> "It has a different value now. To replace it, add --overwrite.";
+      case NEEDS_OVERWRITE ->
+          "The current value differs from the snapshot. To replace it, add --overwrite.";
       case VERSION_STILL_HELD -> kvCommands(note);
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. Recover that mount in the same run.".formatted(note.paths());
@@ -48,17 +50,17 @@ final class ProblemTexts {
       case MOUNT_IN_OTHER_NAMESPACE ->
           "Its mount has moved to another namespace. Move it back first.";
       case MOUNT_PATH_TAKEN ->
-          "It can't move back from %s, because another mount has its old path. Move the other mount first."
+          "The mount can't move back from %s, because another mount has its old path. Move the other mount first."
               .formatted(note.paths());
       case MOUNT_TYPE_CHANGED ->
-          "It was %s and is now %s. Vault can't revert that."
+          "The mount was %s and is now %s. Vault can't change a mount's type back."
               .formatted(note.value(0), note.value(1));
       case PLUGIN_MISSING ->
           "It needs the plugin %s. Register the plugin first.".formatted(note.values());
       case PLUGINS_UNREADABLE ->
           "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
       case QUOTA_FROM_PAUSE ->
-          "The snapshot was taken during a pause, when the quotas were lowered. Choose another snapshot.";
+          "The snapshot was taken while 'recover' or 'undo' had lowered the quotas to block client requests. Choose another snapshot.";
       case QUOTA_MOUNT_MOVED ->
           "Its mount had moved from %s, and the snapshot doesn't record where to. Create a quota with this name, the mount's current path and a high rate. Then retry with --overwrite."
               .formatted(note.paths());
@@ -72,7 +74,7 @@ final class ProblemTexts {
           "Its versions before %s were trimmed, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "It keeps its current %s, which its current password or key requires. To revert them together, run:%s"
+          "It keeps its current %s, to match its current password or key. To revert both settings and credentials, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
@@ -98,19 +100,19 @@ final class ProblemTexts {
       case ENTITY_MISSING ->
           "Its entity is missing. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
-          "Its alias now belongs to %s, which is excluded, disabled or edited. Note that entity's settings, delete it, and retry. Then apply the settings to the recovered entity."
+          "Its alias now belongs to %s, which can't be deleted automatically because it was excluded, disabled or edited. Note that entity's settings, delete the entity, and retry. Then apply the settings to the recovered entity."
               .formatted(note.paths());
       case GROUP_CYCLE ->
-          "It can't rejoin %s, which is now its subgroup. Remove that subgroup, then retry."
+          "Adding this group back to %s would create a membership cycle. Remove that group from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "A working reference would be replaced by an ID that no longer exists. In the same run, also recover %s %s."
+          "The snapshot's version of this item refers to an ID that no longer exists, which would break a working reference. In the same run, also recover %s %s."
               .formatted(note.paths(), withOldId(note));
       case DEAD_REFERENCE ->
           "It refers to %s by an ID that no longer exists, so the reference won't work. Recover that item %s."
               .formatted(note.paths(), withOldId(note));
       case ID_IN_USE ->
-          "Its current ID would disappear, but is still used by %s. Recover those items in the same run, or remove the ID from them."
+          "Recovering this item replaces its current ID, which is still used by %s. Recover those items in the same run, or remove the ID from them."
               .formatted(note.paths());
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());

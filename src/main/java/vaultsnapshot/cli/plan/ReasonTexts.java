@@ -25,7 +25,7 @@ final class ReasonTexts {
       case ENGINE_DISABLED -> "its mount was disabled after the second snapshot";
       case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
       case NOT_COMPARED ->
-          "differs, possibly because of later work: its mount was in another namespace in the second snapshot";
+          "may have been edited after the incident; this can't be checked, because its mount was in another namespace in the second snapshot";
       case BOUND_TO_PASSWORD ->
           "keeps its current %s, because the matching password or key has changed too"
               .formatted(note.values());
@@ -44,13 +44,14 @@ final class ReasonTexts {
               ? "a different item now has its name"
               : note.paths() + " now has its old name or path";
       case ALIAS_TAKEN -> "its old alias conflicts with an alias of " + note.paths();
-      case CYCLE -> "can't rejoin %s, which is now its subgroup".formatted(note.paths());
+      case CYCLE ->
+          "not added back to %s: that would create a membership cycle".formatted(note.paths());
       case LINK_TO_NAMESAKE ->
           "membership not recovered: the original %s was deleted, and a different %s now has that name"
               .formatted(
                   note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
-          "unrecognized record: the change could be damage, or routine work such as a password rotation";
+          "unrecognized storage entry: the change could be damage, or routine work such as a password rotation";
       case AUDIT_DEVICE ->
           "A broken audit device can block the cluster, so re-enable it yourself, with the options from your own configuration.";
       case NAMESPACE_DELETED ->
@@ -61,9 +62,9 @@ final class ReasonTexts {
               + SafeText.word(note.other().text().replaceFirst("/$", ""));
       case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
       case FIXED_RECORD ->
-          "This is a salt, an engine's internal key, or an unrecognized record. Reverting it could make newer data unreadable. Recover the entire mount, or use 'restore'.";
+          "This is a salt, an engine's internal key, or an unrecognized storage entry. Reverting it could make newer data unreadable. Recover the entire mount, or use 'restore'.";
       case INCOMPLETE_ENGINE ->
-          "It was already being disabled in the first snapshot. Choose an earlier FROM.";
+          "The mount was already being disabled in the first snapshot, so its data may be incomplete. Choose an earlier FROM.";
       case KV_UPGRADED -> "It was upgraded from KV v1 to v2, which Vault can't revert.";
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
@@ -80,16 +81,16 @@ final class ReasonTexts {
       case LINK_LEFT_OUT ->
           "not linked to %s, which no longer exists or isn't selected".formatted(note.paths());
       case LINKED_TO_COPY ->
-          "the recreated %s has the original's settings and aliases, so it gets the membership; if it is somebody else, exclude it"
+          "the recreated %s has the original's settings and aliases, so it gets the membership; exclude it if it isn't the same identity"
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
       case EXPIRED -> "expired on a schedule that was set before the incident";
       case DESTROYED_VERSIONS ->
-          "its older versions (%s) stay destroyed. To read one, run:%s"
+          "its older versions (%s) stay destroyed in Vault. To read one from the snapshot, run:%s"
               .formatted(note.values(), readVersion(note));
       case REMOVED_VERSIONS ->
-          "the lower max_versions removed older versions (%s). To read one, run:%s"
+          "the lower max_versions removed older versions (%s). To read one from the snapshot, run:%s"
               .formatted(note.values(), readVersion(note));
     };
   }

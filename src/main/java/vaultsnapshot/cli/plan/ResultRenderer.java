@@ -95,7 +95,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     }
     return "Nothing was changed."
         + (report.plan().skipped().isEmpty() && report.excluded().isEmpty()
-            ? " If something is missing or wrong, it already was in this snapshot, so choose an earlier one with --snapshot. To find out when it changed, run 'vault-snapshot diff --since 7d'."
+            ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. To find out when it changed, run 'vault-snapshot diff --since 7d'."
             : "");
   }
 

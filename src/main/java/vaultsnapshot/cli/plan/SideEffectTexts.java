@@ -23,13 +23,14 @@ final class SideEffectTexts {
           "cancels the deletion that delete_version_after set for version " + note.values();
       case SHARED_PATH ->
           note.item().text().contains("identity/")
-              ? "changes the entity or group that has this name now"
+              ? "overwrites the existing entity or group with the same name"
               : "changes the engine's configuration, which shares its path with a secret";
       case EXPIRES_AT -> "expires at " + note.values();
       case UNAUTHENTICATED -> "can be run without a token";
       case RESETS_TO_DEFAULTS -> "resets it to the defaults";
       case REPLACES_DEFAULTS -> "replaces the defaults";
-      case UNRECOGNIZED_RECORD -> "unrecognized record, which could be a used one-time credential";
+      case UNRECOGNIZED_RECORD ->
+          "unrecognized storage entry; could make a used one-time credential valid again";
       case WITH_SECRET_IDS ->
           "with %s, even if destroyed or used up since".formatted(note.count(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";

@@ -12,18 +12,19 @@ final class ActivityTexts {
 
   /** Says why an attempt has failed. */
   static String disturbance(Activity activity) {
-    return "The cluster was active during the pause:" + list(activity);
+    return "The cluster had this activity even though client requests were paused:"
+        + list(activity);
   }
 
   /** Says what the restore has taken back. */
   static List<String> takenBack(Activity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {
-      lines.add("These writes during the pause may be lost:" + list(activity));
+      lines.add("These writes during the downtime may be lost:" + list(activity));
     }
     if (!activity.revoking().isEmpty()) {
       lines.add(
-          "Leases of %s expired during the pause, and Vault revokes them again. If a role's own revocation_statements fail for a missing user, remove its lease with 'lease revoke -force -prefix'."
+          "Leases of %s expired during the downtime, and Vault will revoke them a second time. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
               .formatted(Printable.line(String.join(", ", activity.revoking()))));
     }
     return lines;

@@ -94,7 +94,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     context.print(
         "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with --dry-run."
             + (openBao
-                ? " If it was, restart and unseal each standby so that it sees the data."
+                ? " If the data was recovered, restart and unseal each standby so that it sees the data."
                 : ""));
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED
@@ -104,7 +104,7 @@ public final class EndPauseCommand implements Callable<Integer> {
   private static String describe(PauseEnd.Step step) {
     String change =
         switch (step.action()) {
-          case DELETE -> "delete it, because the pause has added it";
+          case DELETE -> "delete it, because it was only added to block client requests";
           case OPEN ->
               "raise it to an effectively unlimited rate, because its old rate is no longer stored";
           case SET_BACK ->

@@ -19,7 +19,7 @@ final class PauseOptions {
 
   @Option(
       names = "--allow-lost-writes",
-      description = "Continue even if writes made during the pause will be lost.")
+      description = "Continue even if writes made during the downtime will be lost.")
   private boolean mayLoseWrites;
 
   Optional<String> confirmed() {

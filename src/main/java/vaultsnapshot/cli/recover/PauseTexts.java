@@ -35,7 +35,7 @@ final class PauseTexts {
     }
     if (!plan.seesRequests()) {
       lines.add(
-          "Warning: A write that is still in flight when the pause starts could be acknowledged and then lost, because the CLI can't read sys/in-flight-req. That requires Vault 1.10 or later and the 'read' capability.");
+          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost, because the CLI can't read sys/in-flight-req. That requires Vault 1.10 or later and the 'read' capability.");
     }
     if (!isAuthentic) {
       lines.add(
@@ -107,7 +107,7 @@ final class PauseTexts {
         .formatted(
             problem.node(),
             target.openBao()
-                ? "After the recovery, let it run unsealed and catch up. Then restart and unseal it, even if it has just started, or it may refuse clients and lack the recovered data."
+                ? "After the recovery, start and unseal the node, and let it catch up with the leader. Then restart and unseal it once more to clear its caches. Otherwise it may refuse clients and lack the recovered data."
                 : "It will catch up automatically once it is running and unsealed.");
   }
 }

@@ -32,7 +32,7 @@ final class PlanOptions {
   @Option(
       names = "--plan",
       paramLabel = "FILE",
-      description = "Apply a saved plan: only its changes, or none if one is out of date.")
+      description = "Apply a saved plan. Changes nothing if the plan is out of date.")
   private Optional<Path> plan = Optional.empty();
 
   boolean dryRun() {

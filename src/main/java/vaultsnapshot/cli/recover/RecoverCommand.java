@@ -116,7 +116,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--exact",
       description =
-          "Keep the original IDs of entities, groups and CAs, and write roles as stored records. Causes brief downtime.")
+          "Keep the original IDs of entities, groups and CAs, and write roles directly to storage. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

@@ -97,7 +97,7 @@ final class RunRecord implements AutoCloseable {
             .print("Saved a record of this run: " + Printable.shellWord(file.get().toString()));
       } catch (ExplainedException failure) {
         context.warn(
-            "Warning: The record of this run has its plan, but not its result. "
+            "Warning: The file that records this run has its plan, but the result couldn't be added. "
                 + failure.getMessage());
       }
       file = Optional.empty();

@@ -21,7 +21,7 @@ final class ScheduleTexts {
       lines.add(
           schedule.attempts() == 1
               ? "Only one attempt will be made, and any writes during it will be lost."
-              : "If the cluster writes during the pause, up to %d attempts will be made, taking about %s. Any writes during the last attempt will be lost."
+              : "If Vault writes data during the downtime, up to %d attempts will be made, taking about %s. Any writes during the last attempt will be lost."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -30,16 +30,16 @@ final class ScheduleTexts {
     }
     if (!schedule.expiries().isComplete()) {
       lines.add(
-          "Warning: Some leases in the snapshot are unreadable, so more may expire during the pause.");
+          "Warning: Some leases in the snapshot are unreadable, so more leases than expected may expire during the downtime.");
     }
     if (schedule.isBusy() && !schedule.canCount()) {
       lines.add(
-          "Warning: Tokens or leases expire soon, which can force the pause to retry. "
+          "Warning: Tokens or leases expire soon, which can force a retry and extend the downtime. "
               + why(schedule));
     }
     if (schedule.meetsRotation()) {
       lines.add(
-          "Warning: Static roles rotate so often that a rotation may happen during the pause. "
+          "Warning: Static roles rotate so often that a rotation may happen during the downtime. "
               + (schedule.mayLoseWrites()
                   ? "If it happens during the last attempt, Vault keeps an invalid password until you rotate that role."
                   : "That attempt is then retried. If all attempts fail, increase rotation_period temporarily."));
@@ -48,7 +48,7 @@ final class ScheduleTexts {
   }
 
   static String refusal(PauseSchedule schedule) {
-    return "Tokens or leases expire so often that no pause fits between them. %s Nothing was changed. To continue and lose any writes made during the pause, add --allow-lost-writes."
+    return "Tokens or leases expire so often that some would expire during the downtime. %s Nothing was changed. To continue and lose any writes made during the downtime, add --allow-lost-writes."
         .formatted(why(schedule));
   }
 

@@ -105,7 +105,7 @@ public final class UndoCommand implements Callable<Integer> {
   @Option(
       names = "--exact",
       description =
-          "Write roles as stored records instead of through the API. Causes brief downtime.")
+          "Write roles directly to storage instead of through the API. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

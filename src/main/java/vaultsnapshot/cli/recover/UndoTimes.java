@@ -77,7 +77,7 @@ record UndoTimes(
             "%s The nearest snapshots are from %s and %s. Every change between them would be reverted, including intended ones."
                 .formatted(asked, firstTime, next.time()))
         .orElse(
-            "%s There is no later snapshot yet. With the running cluster as the end, every change since %s would be reverted, including work done after the incident."
+            "%s There is no later snapshot yet. If the running cluster is used instead, every change since %s would be reverted, including work done after the incident."
                 .formatted(asked, firstTime));
   }
 

@@ -174,7 +174,7 @@ public final class RestoreTexts {
     }
     String all =
         comparison.target().contents().isEmpty()
-            ? "No secrets, because this cluster is new."
+            ? "No secrets will be lost, because this cluster is new."
             : "All data in this cluster.";
     return (comparison.source() == ClusterComparison.Source.OTHER_NODES ? written : all)
         + "\n"

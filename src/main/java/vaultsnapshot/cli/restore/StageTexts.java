@@ -19,7 +19,8 @@ public final class StageTexts {
     return switch (stage) {
       case PAUSING ->
           "Pausing client requests (downtime starts now). If this command is killed, run: " + END;
-      case REPEATING -> "A client was active during the pause. Taking another snapshot.";
+      case REPEATING ->
+          "Data may have changed even though client requests were paused. Taking another snapshot so that no write is lost.";
       case SENDING -> "Restoring. Don't interrupt this.";
       case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
       case ENDING_PAUSE -> "Resuming client requests.";
@@ -58,7 +59,7 @@ public final class StageTexts {
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "The pause has ended, but the original rates of these rate limit quotas"
+      return "The pause of client requests has ended, but the original rates of these rate limit quotas"
           + " were lost. The quotas have no effect until you set their rates again:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
@@ -66,7 +67,7 @@ public final class StageTexts {
     }
     return switch (state.clients()) {
       case NOT_PAUSED -> "Client requests were not paused.";
-      case PAUSE_ENDED -> "The pause has ended.";
+      case PAUSE_ENDED -> "The pause of client requests has ended.";
       case MAY_BE_PAUSED ->
           "Client requests may still be paused. When a node is active, log in as an"
               + " administrator and run: "

@@ -54,7 +54,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
     if (snapshot.matches(DATE) && TimeConverter.endOf(snapshot).isEmpty()) {
       throw new InvalidInputException(
           "Unknown date '" + snapshot + "'",
-          "write a UTC date or time as 2026-11-22 or 2026-11-22T14:00Z");
+          "specify a valid UTC date or time, such as 2026-11-22 or 2026-11-22T14:00Z");
     }
     refuseVaultPath(snapshot);
     context.cluster().findBucket(context);
@@ -82,7 +82,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         ? incomplete
         : new InvalidInputException(
             whyNoFile(Path.of(snapshot)).formatted(snapshot)
-                + ". To look for it in S3, correct the settings",
+                + ". If you meant a snapshot in S3, correct the settings",
             incomplete.problems());
   }
 

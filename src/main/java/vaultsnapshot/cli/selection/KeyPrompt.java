@@ -83,7 +83,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           if (terminal) {
             context.note(
                 keys.mayNeedMore()
-                    ? "These recovery keys haven't decrypted the snapshot yet. Some spare"
+                    ? "These recovery keys aren't enough to decrypt the snapshot. Some spare"
                         + " keys require more key shares."
                     : message);
           } else if (keys.mayNeedMore()) {

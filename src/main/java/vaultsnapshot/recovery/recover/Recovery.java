@@ -82,7 +82,7 @@ public final class Recovery {
       for (LiveEngine engine : plan.online().engines()) {
         if (!engine.isUnchanged()) {
           throw new ExplainedException(
-              "The engine %s has changed since you started. Run the command again."
+              "The engine %s has changed since the plan was made. Run the command again."
                   .formatted(Printable.line(request.show(engine.fullPath()))));
         }
       }
@@ -154,7 +154,7 @@ public final class Recovery {
               ? "it is missing"
               : Printable.line(
                   left.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", ")));
-      throw new ExplainedException("Vault accepted it, but it still differs: " + rest);
+      throw new ExplainedException("Vault accepted the write, but the item still differs: " + rest);
     }
     recovered.add(path);
     // An item with a new ID now looks as if somebody had created it again.

@@ -190,7 +190,7 @@ final class DiffIT {
     Result partOfName = diff("13.snap", "15.snap", "--path", "kv2/victim/ne");
     assertThat(partOfName.out()).isEmpty();
     assertThat(partOfName.err())
-        .contains(allDamages().size() + " changes at other paths", "or it doesn't exist");
+        .contains(allDamages().size() + " changes at other paths", "No changes found under");
   }
 
   @Test
@@ -282,7 +282,7 @@ final class DiffIT {
             "~ transit/keys/hmac archive",
             "- upgraded/*/salt record in the storage",
             "- upgraded/*/versions/*/ record in the storage");
-    assertThat(result.err()).contains("These records of the cluster itself differ: core/news\n");
+    assertThat(result.err()).contains("These internal storage entries differ: core/news\n");
   }
 
   @Test
@@ -295,7 +295,7 @@ final class DiffIT {
     assertThat(rotated.out()).isEmpty();
     assertThat(rotated.err())
         .contains("key was rotated")
-        .doesNotContain("rekeyed", "records of the");
+        .doesNotContain("rekeyed", "internal storage entries");
   }
 
   @Test

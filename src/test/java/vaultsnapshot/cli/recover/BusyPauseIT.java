@@ -123,7 +123,8 @@ final class BusyPauseIT {
   @Test
   void planRefusesIfTheTokenCantReadTheCounters() {
     assertThat(output(vault.recover(withoutMetrics(), snapshot, ROLE), ExitCode.FAILED))
-        .contains("no pause fits", "'read'", "sys/metrics", "--allow-lost-writes")
+        .contains(
+            "some would expire during the downtime", "'read'", "sys/metrics", "--allow-lost-writes")
         .doesNotContain(PauseProgress.text(Stage.PAUSING));
   }
 
@@ -138,7 +139,7 @@ final class BusyPauseIT {
                   vault.recover(
                       withoutMetrics(), snapshot, ROLE, "--dry-run", "--allow-lost-writes"),
                   0))
-          .contains("Only one attempt", "a rotation may happen during the pause");
+          .contains("Only one attempt", "a rotation may happen during the downtime");
     } finally {
       vault.delete("database/static-roles/fixed");
     }

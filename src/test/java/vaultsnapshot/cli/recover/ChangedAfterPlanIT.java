@@ -200,7 +200,7 @@ final class ChangedAfterPlanIT {
 
   private void assertRefused(String... arguments) {
     assertThat(recover(arguments)).as(cli::out).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("has changed since you started");
+    assertThat(cli.err()).contains("has changed since the plan was made");
   }
 
   private int recover(String... arguments) {

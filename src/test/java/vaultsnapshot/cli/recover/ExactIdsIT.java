@@ -530,7 +530,7 @@ final class ExactIdsIT {
     @Test
     void loginStopsTheFirstRun() {
       assertThat(output(firstRun, 3))
-          .contains("identity/entity/name/late has changed since you started");
+          .contains("identity/entity/name/late has changed since the plan was made");
     }
 
     @Test

@@ -155,7 +155,7 @@ final class OneComparisonIT {
         .isNotEmpty()
         .allMatch(i -> vault.read(secrets + i).toString().contains("of the app"));
     assertThat(output(result, 3))
-        .containsAnyOf("It has changed since you started", "check-and-set");
+        .containsAnyOf("The item has changed since the plan was made", "check-and-set");
   }
 
   @Test

@@ -51,7 +51,8 @@ final class OtherServerVersionIT {
     vault.delete("auth/one/users/one");
 
     assertThat(output(vault.recover(older, "auth/one/users/ONE"), ExitCode.FAILED))
-        .contains("auth/one/users/ONE is stored, but the server doesn't find it")
+        .contains(
+            "auth/one/users/ONE was written to Vault's storage, but reading it through the API returns 404")
         .doesNotContain("Recovered");
   }
 
@@ -60,7 +61,7 @@ final class OtherServerVersionIT {
     String older = withOutdatedUser("two");
 
     assertThat(output(vault.recover(older, "auth/two/users/TWO"), ExitCode.FAILED))
-        .contains("the server shows the same item as before");
+        .contains("the API still returns the same item as before");
   }
 
   @Test

@@ -134,7 +134,7 @@ final class PauseFailuresIT {
 
       // The dying node may or may not have passed the snapshot on.
       BaoApi admin = cluster.admin();
-      assertThat(cli.out()).as(cli::err).contains("The pause has ended.");
+      assertThat(cli.out()).as(cli::err).contains("The pause of client requests has ended.");
       boolean isBack = admin.get("sys/auth").data().has("userpass/");
       assertThat(cli.out().contains("The data is written")).as(cli::err).isEqualTo(isBack);
       assertThat(cli.err().contains("still has its old data")).as(cli::err).isEqualTo(!isBack);

@@ -374,7 +374,7 @@ final class RecoverIT {
 
     cli.run(answers("yes"), "recover", "raced/app", "--snapshot", file, "--overwrite");
 
-    assertThat(cli.err()).contains("It has changed since you started");
+    assertThat(cli.err()).contains("The item has changed since the plan was made");
     assertThat(api.get("raced/app").data()).isEqualTo(nested("newer"));
   }
 

@@ -162,7 +162,8 @@ final class RecoverWholeIT {
     assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
     assertThat(cli.out())
         .contains(
-            "Other writes made during the pause may be lost", "lost:\n  cubbyhole/ (1 request)\n");
+            "Other writes made during the downtime may be lost",
+            "lost:\n  cubbyhole/ (1 request)\n");
   }
 
   @Test
@@ -192,7 +193,7 @@ final class RecoverWholeIT {
 
     assertThat(cli.out())
         .containsPattern("Downtime: about \\d+ s")
-        .containsPattern("The pause has ended\\. It lasted \\d+ s\\.");
+        .containsPattern("The pause of client requests has ended\\. It lasted \\d+ s\\.");
   }
 
   /** Vault writes this setting after it has asked the slow provider. */
@@ -330,7 +331,8 @@ final class RecoverWholeIT {
     void restoreEndsThePauseInTheBackup() {
       output(run(List.of(), restore()), 0);
 
-      assertThat(colleague.out()).contains("had paused client requests. The pause has ended.");
+      assertThat(colleague.out())
+          .contains("had paused client requests. The pause of client requests has ended.");
     }
 
     @Test

@@ -76,7 +76,7 @@ final class UndoTimesIT {
         .contains("The nearest snapshots are from 2025-12-24T13:23:00Z and 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
     assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
-        .contains("span more than your times", "written and then lost", "Undone.");
+        .contains("span a longer period", "neither snapshot", "Undone.");
     assertThat(vault.has("kv/db")).isTrue();
   }
 
@@ -110,7 +110,7 @@ final class UndoTimesIT {
         .containsSubsequence(
             "13:23:00 UTC to 2025-12-24 14:23:00 UTC",
             "+ kv/db",
-            "span more than your times",
+            "span a longer period",
             "Undone. Reverted 1 item");
     assertThat(vault.has("kv/db")).isTrue();
   }

@@ -113,7 +113,8 @@ final class RecoveryTest {
         .isEqualTo(
             Map.of(
                 "kv/denied", "Permission denied.",
-                "kv/ignored", "Vault accepted it, but it still differs: it is missing"));
+                "kv/ignored",
+                    "Vault accepted the write, but the item still differs: it is missing"));
   }
 
   @Test

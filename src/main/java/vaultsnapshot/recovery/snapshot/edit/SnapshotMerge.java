@@ -163,7 +163,7 @@ public final class SnapshotMerge {
 
   static ExplainedException changedSincePlan(String path) {
     return new ExplainedException(
-        "%s has changed since you started this command. Run the command again."
+        "%s has changed since the plan was made. Run the command again."
             .formatted(Printable.line(path)));
   }
 

@@ -5,7 +5,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 /** An item no longer has the state that its write expects, so it isn't written. */
 public final class ChangedSincePlan extends ExplainedException {
   public ChangedSincePlan() {
-    super("It has changed since you started. Run the command again.");
+    super("The item has changed since the plan was made. Run the command again.");
   }
 
   public static void throwUnless(boolean isAsExpected) throws ChangedSincePlan {

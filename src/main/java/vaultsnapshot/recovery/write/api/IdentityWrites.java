@@ -215,7 +215,7 @@ public final class IdentityWrites {
         throw refused;
       }
       throw new ExplainedException(
-          "It was created, but adding an alias failed, so it also lacks its memberships. Delete it, fix the following error, and run the command again: "
+          "The entity or group was created, but adding an alias failed, so it also lacks its memberships. Delete it, fix the following error, and run the command again: "
               + refused.getMessage(),
           refused);
     }
@@ -305,7 +305,7 @@ public final class IdentityWrites {
                 && Membership.storedIn(live).collect(Collectors.toSet()).containsAll(links);
     if (!Polling.REAL_TIME.until(STANDBY_DELAY, () -> read(write).filter(isWritten).isPresent())) {
       throw new ExplainedException(
-          "Vault accepted it, but it still differs. Run the command again.");
+          "Vault accepted the write, but the item still differs from the snapshot. Run the command again.");
     }
   }
 

@@ -27,7 +27,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 public final class ItemReadBack {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
   private static final String OTHER_PLACE =
-      "This server version may store such items under a different key. Read the item with 'vault-snapshot open', and write it through the API (docs/reference/versions.md).";
+      "This server version may expect the item at a different storage path. Read the item with 'vault-snapshot open', and write it through the API (docs/reference/versions.md).";
 
   private final List<ExpectedItem> items;
 
@@ -83,18 +83,18 @@ public final class ItemReadBack {
   private Optional<String> findProblem(String path, VaultResponse answer) {
     if (answer.isNotFound()) {
       return Optional.of(
-          "The record of %s is stored, but the server doesn't find it. A client may have deleted it after the pause. %s"
+          "%s was written to Vault's storage, but reading it through the API returns 404. A client may have just deleted it. %s"
               .formatted(path, OTHER_PLACE));
     }
     if (answer.status() == 400 || answer.status() == 500) {
       return Optional.of(
-          "The record of %s is stored, but the server can't read it: %s"
+          "%s was written to Vault's storage, but the server can't read it: %s"
               .formatted(path, answer.failure("").getMessage()));
     }
     return hash(answer)
         .filter(hash -> hash.equals(earlierAnswers.get(path)))
         .map(_ ->
-            "The record of %s is stored, but the server shows the same item as before. %s"
+            "%s was written to Vault's storage, but the API still returns the same item as before. %s"
                 .formatted(path, OTHER_PLACE));
   }
 

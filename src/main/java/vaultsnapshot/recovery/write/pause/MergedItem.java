@@ -103,7 +103,8 @@ public record MergedItem(
       }
     } catch (VaultException failure) {
       return List.of(
-          "%s is back, but couldn't be unlocked: %s".formatted(path, failure.getMessage()));
+          "%s was recovered, but its login lockout couldn't be cleared: %s"
+              .formatted(path, failure.getMessage()));
     }
     if (isLibrary()) {
       return LibraryCheckIn.run(api, mount.path(), last).stream().toList();

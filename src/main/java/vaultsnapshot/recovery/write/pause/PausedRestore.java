@@ -155,7 +155,7 @@ public final class PausedRestore {
     long free = folder.toFile().getUsableSpace();
     if (free < bytes + SPARE_BYTES) {
       throw new ExplainedException(
-          "The pause needs %s of disk space in %s, but only %s are free. %s."
+          "This recovery needs %s of disk space in %s, but only %s are free. %s."
               .formatted(Amounts.size(bytes + SPARE_BYTES), folder, Amounts.size(free), remedy));
     }
   }
@@ -196,7 +196,7 @@ public final class PausedRestore {
     ClientPause.requireNone(beforePause.data(""));
     if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
       throw new ExplainedException(
-          "The rate limits have changed since you started. Run the command again.");
+          "The rate limits have changed since the plan was made. Run the command again.");
     }
   }
 
@@ -229,7 +229,7 @@ public final class PausedRestore {
       }
     }
     throw new ExplainedException(
-        "The cluster kept writing during the pause, and the restore would have lost these writes. Try again at a quieter time, or add --allow-lost-writes.");
+        "The cluster kept writing even though client requests were paused, and continuing would have lost these writes. Try again at a quieter time, or add --allow-lost-writes.");
   }
 
   /** Writes the backup and the merged snapshot. */

@@ -95,7 +95,7 @@ public final class RestoredMount {
   }
 
   private static String unchecked(Mount mount, VaultException failure) {
-    return "%s couldn't be checked: %s. Try it yourself. With OpenBao, restart the standbys first."
+    return "%s couldn't be checked: %s. Test the mount yourself. With OpenBao, restart the standbys first."
         .formatted(mount.path(), failure.getMessage());
   }
 

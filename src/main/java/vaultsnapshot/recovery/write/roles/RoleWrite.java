@@ -23,7 +23,8 @@ import vaultsnapshot.recovery.write.pause.MergedItem;
 
 /** One API request that gives a role the same stored record as a pause would. */
 public final class RoleWrite {
-  private static final String USE_PAUSE = "To write the role during a pause instead, add --exact.";
+  private static final String USE_PAUSE =
+      "To write the role directly to storage instead, with brief downtime, add --exact.";
 
   private final RoleKind kind;
   private final MergedItem item;

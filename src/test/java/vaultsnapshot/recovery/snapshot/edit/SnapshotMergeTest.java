@@ -195,7 +195,7 @@ final class SnapshotMergeTest {
     assertThat(changedKeys(read("snapshot.snap"), out.toByteArray())).containsExactly(key);
     assertThatThrownBy(
             () -> merge.writeMerged(withEntry(present, key, "rotated"), out, planned.archive()))
-        .hasMessage("item has changed since you started this command. Run the command again.");
+        .hasMessage("item has changed since the plan was made. Run the command again.");
     assertThatThrownBy(() -> merge.writeMerged(planned, out, planned.archive()))
         .hasMessageContaining("doesn't contain the expected data");
     assertThatThrownBy(() ->
