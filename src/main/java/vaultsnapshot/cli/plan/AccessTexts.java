@@ -38,9 +38,11 @@ public final class AccessTexts {
             .map(kind -> Amounts.count(kind.getValue(), kind.getKey()))
             .collect(Collectors.joining(", "));
     if (attachments.gap().isEmpty()) {
-      return "now attached to " + (known.isEmpty() ? "no role, user, entity or group" : known);
+      return "currently attached to "
+          + (known.isEmpty() ? "no role, user, entity or group" : known);
     }
-    String partial = known.isEmpty() ? "attachments unknown" : "now attached to at least " + known;
+    String partial =
+        known.isEmpty() ? "attachments unknown" : "currently attached to at least " + known;
     return switch (attachments.gap().get()) {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->

@@ -320,7 +320,9 @@ final class PlanReview {
         run.request(),
         new PlanMacs(run.source().keyring(), report, run.request())::of);
     context.printData(
-        "Saved the plan. To apply it later, run:"
-            + report.suggestions().apply(report.operation(), file));
+        report.plan().changes().isEmpty()
+            ? "Saved the plan, which has no changes."
+            : "Saved the plan. To apply it later, run:"
+                + report.suggestions().apply(report.operation(), file));
   }
 }

@@ -338,7 +338,7 @@ final class AccessIT {
             "users/bound: change token_bound_cidrs -192.0.2.0/24",
             "users/denied: change token_policies -no-secrets",
             "identity/mfa/login-enforcement/lea: is removed",
-            "sys/policies/acl/no-secrets: is removed; now attached to 1 user")
+            "sys/policies/acl/no-secrets: is removed; currently attached to 1 user")
         .doesNotContain("secret/later", "\nLogin ");
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.core.text.Json;
@@ -62,10 +62,10 @@ final class TypedPathsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sys/auth/userpass", "sys/mounts/secret"})
-  void apiPathOfAMountIsRefusedWithASuggestion(String path) {
+  @CsvSource({"sys/auth/userpass, auth/userpass/", "sys/mounts/secret, secret/"})
+  void apiPathOfAMountIsRefusedWithASuggestion(String path, String mount) {
     assertThat(output(vault.recover(snapshot, path, "--dry-run"), 3))
-        .contains("use " + path + "/")
+        .contains("path: " + mount)
         .doesNotContain("isn't in this snapshot");
   }
 

@@ -268,9 +268,14 @@ public final class LocalCluster implements AutoCloseable {
         () -> {
           JsonObject settings = new JsonObject();
           settings.addProperty("server_stabilization_time", "1s");
-          return admin
-              .call("POST", "sys/storage/raft/autopilot/configuration", Optional.of(settings))
-              .isSuccess();
+          try {
+            return admin
+                .call("POST", "sys/storage/raft/autopilot/configuration", Optional.of(settings))
+                .isSuccess();
+          } catch (TestServerException dropped) {
+            // An old server can drop the connection until autopilot has started.
+            return false;
+          }
         });
   }
 

@@ -266,6 +266,18 @@ public final class OnlinePlanner {
 
     private Note explainAbsence(WantedPath path) throws ExplainedException {
       String shown = request.show(path.path());
+      // People know a mount by the path that enables it, under which only its tuning is an item.
+      if (findings.isFolder(path)
+          && kind == ApiKind.SYSTEM
+          && nameOf(path).matches("(mounts|auth)/.+")) {
+        throw new ExplainedException(
+            "To recover this mount, use its own path: "
+                + Printable.shellWord(
+                    request.show(
+                        engine.namespacePrefix()
+                            + nameOf(path).replaceFirst("^mounts/", "")
+                            + "/")));
+      }
       if (findings.isFolder(path)) {
         throw new ExplainedException(
             "This path is not an item, but has items under it. To recover all of them, use "
