@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import vaultsnapshot.account.AwsProfileChoice;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
@@ -17,7 +19,8 @@ import vaultsnapshot.core.text.Printable;
  *
  * @param accountId empty if STS didn't respond
  * @param config the environment, including the settings that a new one gets
- * @param mismatch present if the file's clusters aren't known to be in this account
+ * @param mismatch present if the environment's ARNs or the file's clusters aren't known to be in
+ *     this account
  */
 public record DeployTarget(
     AwsAccount account,
@@ -77,13 +80,15 @@ public record DeployTarget(
       return new DeployTarget(
           account, accountId, config, Optional.empty(), compare(config, accountId));
     }
+    Optional<Mismatch> ownMismatch =
+        config.accountId().isPresent() ? compare(config, accountId) : Optional.empty();
     if (config.used().isEmpty()) {
       return new DeployTarget(
           account,
           accountId,
           DeployDefaults.addTo(config, account.region()),
           Optional.empty(),
-          Optional.empty());
+          ownMismatch);
     }
     SamConfig source = closest(config.used(), accountId, account.region());
     Optional<Mismatch> mismatch = compare(source, accountId);
@@ -106,7 +111,7 @@ public record DeployTarget(
         accountId,
         DeployDefaults.addTo(inherited.applyTo(own), account.region()),
         Optional.of(inherited),
-        mismatch);
+        ownMismatch.or(() -> mismatch));
   }
 
   /** Prefers an environment in the same account and Region, then one in the same account. */
@@ -129,6 +134,32 @@ public record DeployTarget(
     return accountId.isPresent() && accountId.equals(existing.accountId())
         ? Optional.empty()
         : Optional.of(new Mismatch(existing, existing.accountId().orElse("unknown")));
+  }
+
+  /** Returns the environment's profile if {@code --profile} selects a different one. */
+  public Optional<String> overriddenProfile() {
+    return account
+        .profile()
+        .flatMap(used -> config.setting("profile").filter(own -> !own.equals(used)));
+  }
+
+  /** Explains a failure afterwards, because a secret that another account shares can be read. */
+  ExplainedException withAccountHint(String secret, ExplainedException failure) {
+    Optional<String> owner = Arn.tryFromString(secret).flatMap(Arn::accountId);
+    boolean refused =
+        failure.getCause() instanceof AwsServiceException error && error.statusCode() < 500;
+    if (!refused || owner.isEmpty() || accountId.isEmpty() || owner.equals(accountId)) {
+      return failure;
+    }
+    return new ExplainedException(
+        "Can't read the secret of [%1$s]: its CredentialsSecretArn is in AWS account %2$s, but your current account is %3$s. Nothing was changed. If the cluster belongs in %2$s, select that account with --profile. Otherwise, delete the secret there, remove [%1$s] from %4$s and run setup again: follow \"If the secret is in the wrong account\" in docs/setup/sam.md. Cause: %5$s"
+            .formatted(
+                config.environment(),
+                owner.get(),
+                accountId.get(),
+                config.file(),
+                Failures.sentence(failure)),
+        failure);
   }
 
   /** Returns the stack's tags, which a new secret gets too. */

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.Toml.Token;
 
 /**
  * The settings that a new environment takes over from an existing cluster's.
@@ -17,8 +19,6 @@ import vaultsnapshot.core.errors.InvalidInputException;
  */
 public record InheritedSettings(
     SamConfig source, Map<String, String> copied, Map<Reason, List<String>> skipped) {
-  private static final String BOUNDARY = "PermissionsBoundaryArn";
-
   /** Setup chooses these for each stack, or they have no effect on this template. */
   private static final Set<String> NEVER_INHERITED =
       Set.of(
@@ -63,7 +63,8 @@ public record InheritedSettings(
     Map<String, String> values = customValues(source);
     values.keySet().removeAll(alreadySet);
     values.forEach((name, value) -> {
-      if (name.equals("s3_prefix") || (parameters.contains(name) && !name.equals(BOUNDARY))) {
+      if (name.equals("s3_prefix")
+          || (parameters.contains(name) && !name.equals(SamConfig.BOUNDARY))) {
         result.skip(name, Reason.PER_CLUSTER);
       } else if (!sameAccount && !PORTABLE.contains(name)) {
         result.skip(name, Reason.OTHER_ACCOUNT);
@@ -102,19 +103,26 @@ public record InheritedSettings(
                 .formatted(name, source.environment()));
       }
       if (source.setting(name).filter(value -> !value.equals(defaults.get(name))).isPresent()) {
-        values.put(name, source.source(name).orElseThrow());
+        values.put(name, withoutComments(source.value(name).orElseThrow()));
       }
     }
     values.keySet().removeAll(NEVER_INHERITED);
     return values;
   }
 
+  private static String withoutComments(List<Token> value) {
+    return value.stream()
+        .map(token -> token.kind().equals(",") ? ", " : token.source())
+        .collect(Collectors.joining())
+        .replaceFirst(", ]$", "]");
+  }
+
   SamConfig applyTo(SamConfig target) throws InvalidInputException {
     SamConfig config = target;
     for (Map.Entry<String, String> each : copied.entrySet()) {
       config =
-          each.getKey().equals(BOUNDARY)
-              ? config.withParameter(BOUNDARY, each.getValue())
+          each.getKey().equals(SamConfig.BOUNDARY)
+              ? config.withParameter(SamConfig.BOUNDARY, each.getValue())
               : config.withCopyOf(each.getKey(), source);
     }
     return config;

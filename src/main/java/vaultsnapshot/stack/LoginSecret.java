@@ -73,8 +73,9 @@ record LoginSecret(AwsAccount account, String id) {
             });
     if (found.map(DescribeSecretResponse::deletedDate).isPresent()) {
       throw new InvalidInputException(
-          "The AWS secret " + id,
-          "is marked for deletion. Nothing was changed. Run 'aws secretsmanager restore-secret', or 'delete-secret' with --force-delete-without-recovery.");
+          "Can't use the existing AWS secret",
+          id
+              + " is marked for deletion. Nothing was changed. Run 'aws secretsmanager restore-secret', or 'delete-secret' with --force-delete-without-recovery.");
     }
     return found.map(DescribeSecretResponse::arn);
   }

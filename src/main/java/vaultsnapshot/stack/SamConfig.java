@@ -21,6 +21,7 @@ import vaultsnapshot.stack.Toml.Token;
 public final class SamConfig {
   public static final String DEFAULT = "default";
   static final String SECRET = "CredentialsSecretArn";
+  static final String BOUNDARY = "PermissionsBoundaryArn";
 
   private static final int MAX_BYTES = 1_000_000;
   static final String OVERRIDES = "parameter_overrides";
@@ -107,9 +108,18 @@ public final class SamConfig {
         : !secret.matches(".*:123456789012:secret:.*-AbCdEf");
   }
 
-  /** Returns the AWS account of the environment's secret, which needs no credentials to find. */
+  /**
+   * Returns the AWS account of the environment's secret. Before setup, returns that of its service
+   * role or permissions boundary, which must be in the stack's account.
+   */
   Optional<String> accountId() throws InvalidInputException {
-    return secretArn().flatMap(Arn::accountId);
+    if (isUsed()) {
+      return secretArn().flatMap(Arn::accountId);
+    }
+    return Stream.of(setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY, ""))
+        .flatMap(arn -> Arn.tryFromString(arn).flatMap(Arn::accountId).stream())
+        .filter(account -> !account.equals("aws"))
+        .findFirst();
   }
 
   Optional<String> region() throws InvalidInputException {

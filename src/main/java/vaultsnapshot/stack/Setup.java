@@ -41,8 +41,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
   public SetupPlan plan(SetupRequest request) throws IOException, InterruptedException {
     SamConfig config = request.readConfig();
     DeployTarget target = DeployTarget.find(config, request.parameters().keySet());
-    AwsAccount account = target.account();
-    Optional<String> secret = findSecret(config, account);
+    Optional<String> secret = findSecret(config, target);
     Map<String, String> present = config.parameters();
     Map<String, String> wanted = new LinkedHashMap<>(Map.of("ClusterName", request.cluster()));
     // The addresses of a cluster that is set up can differ from the user's on purpose. Only
@@ -72,17 +71,20 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       LoginSecret.cas(vault);
       target.tags();
     } else {
-      Optional<ClusterSecret> stored = new LoginSecret(account, secret.get()).read();
+      Optional<ClusterSecret> stored = readSecret(secret.get(), target);
       if (stored.filter(found -> !(found.login() instanceof Login.AppRole)).isPresent()) {
-        throw new InvalidInputException(
-            "The AWS secret " + secret.get(),
-            "uses an auth method other than AppRole, which setup doesn't manage. Nothing was changed. To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
+        throw unusableSecret(
+            config,
+            secret.get(),
+            "uses an auth method other than AppRole, which setup doesn't manage",
+            "To test its credentials, run 'vault-snapshot check'. To change a setting, edit samconfig.toml.");
       }
       if (missing.contains(Part.ROLE) || stored.isEmpty() || !role.accepts(stored.get().login())) {
-        throw new InvalidInputException(
-            "The AWS secret " + secret.get(),
-            "has no valid credentials for the AppRole %s on this cluster. Nothing was changed. Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy."
-                .formatted(request.role()));
+        throw unusableSecret(
+            config,
+            secret.get(),
+            "has no valid credentials for the AppRole %s on this cluster".formatted(request.role()),
+            "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
       }
       wanted.put(SamConfig.SECRET, secret.get());
       hasHeaders = !stored.get().headers().isEmpty();
@@ -124,14 +126,40 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     return addresses;
   }
 
-  private static Optional<String> findSecret(SamConfig config, AwsAccount account)
+  private static Optional<String> findSecret(SamConfig config, DeployTarget target)
       throws IOException {
-    Optional<String> named =
+    String arn = config.parameters().getOrDefault(SamConfig.SECRET, "");
+    Optional<String> named;
+    try {
+      named = config.isUsed() ? new LoginSecret(target.account(), arn).find() : Optional.empty();
+    } catch (ExplainedException failure) {
+      throw target.withAccountHint(arn, failure);
+    }
+    return named.isPresent()
+        ? named
+        : new LoginSecret(target.account(), SetupRequest.stack(config)).find();
+  }
+
+  private static Optional<ClusterSecret> readSecret(String arn, DeployTarget target)
+      throws ExplainedException {
+    try {
+      return new LoginSecret(target.account(), arn).read();
+    } catch (ExplainedException failure) {
+      throw target.withAccountHint(arn, failure);
+    }
+  }
+
+  /** A new environment finds its secret only by name, so the secret may be another cluster's. */
+  private static InvalidInputException unusableSecret(
+      SamConfig config, String arn, String problem, String adviceIfOwn)
+      throws InvalidInputException {
+    String advice =
         config.isUsed()
-            ? new LoginSecret(account, config.parameters().getOrDefault(SamConfig.SECRET, ""))
-                .find()
-            : Optional.empty();
-    return named.isPresent() ? named : new LoginSecret(account, SetupRequest.stack(config)).find();
+            ? adviceIfOwn
+            : "The secret may belong to another cluster, whose backups would stop if you overwrote it. To give this cluster its own secret and stack, choose a new name with --config-env. If the secret does belong to this cluster, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
+    return new InvalidInputException(
+        "Can't use the existing AWS secret",
+        "%s %s. Nothing was changed. %s".formatted(arn, problem, advice));
   }
 
   private static Map<URI, String> findShared(SamConfig config, List<URI> addresses)

@@ -42,19 +42,20 @@ public record SetupRequest(
           "the environments %s have this cluster name. Choose one with --config-env."
               .formatted(own));
     }
-    String fresh = first.isUsed() ? cluster.replace('.', '-') : SamConfig.DEFAULT;
+    String fresh = isTaken(first) ? cluster.replace('.', '-') : SamConfig.DEFAULT;
     SamConfig config = first.in(environment.orElse(own.isEmpty() ? fresh : own.getFirst()));
-    boolean taken = config.isUsed() && !own.contains(config.environment());
-    for (SamConfig other : first.used()) {
-      taken |= !config.isUsed() && stack(other).equals(stack(config));
-    }
-    if (taken) {
+    if (!own.contains(config.environment()) && isTaken(config)) {
       throw new InvalidInputException(
           file.toString(),
           "the environment %s or its stack %s belongs to another cluster, whose backups would stop. Choose a new name with --config-env."
               .formatted(config.environment(), stack(config)));
     }
     return config;
+  }
+
+  /** Returns whether a cluster uses this environment or its stack name. */
+  private static boolean isTaken(SamConfig config) throws InvalidInputException {
+    return config.used().stream().anyMatch(used -> stack(used).equals(stack(config)));
   }
 
   static String stack(SamConfig config) {

@@ -101,6 +101,47 @@ final class DeployTargetTest {
     assertThat(target.config().setting("profile")).contains("typed");
   }
 
+  @Test
+  void newEnvironmentIsComparedWithItsOwnArns() throws IOException {
+    for (String setting :
+        List.of(
+            "role_arn = 'arn:aws:iam::444455556666:role/cfn'",
+            "parameter_overrides = 'PermissionsBoundaryArn=arn:aws:iam::444455556666:policy/b'")) {
+      String own = "[eu.deploy.parameters]\n" + setting;
+      assertThat(target(own, SHELL, Optional.of(OTHER)).mismatch()).isEmpty();
+      for (String text : List.of(own, COMPANY + own)) {
+        assertThat(target(text, SHELL, Optional.of(ACCOUNT)).mismatch())
+            .map(DeployTarget.Mismatch::accountId)
+            .contains(OTHER);
+      }
+    }
+  }
+
+  @Test
+  void profileThatDiffersFromTheOptionIsReported() throws IOException {
+    AwsAccount typed = new AwsAccount("eu-west-1", Optional.of("other"));
+    String table = "[eu.global.parameters]\n";
+    assertThat(target(table + "profile = 'prod'", typed, Optional.of(OTHER)).overriddenProfile())
+        .contains("prod");
+    assertThat(target(table + "profile = 'other'", typed, Optional.of(OTHER)).overriddenProfile())
+        .isEmpty();
+    assertThat(target(COMPANY, SHELL, Optional.of(ACCOUNT)).overriddenProfile()).isEmpty();
+  }
+
+  @Test
+  void awsManagedBoundaryImpliesNoAccount() throws IOException {
+    String own =
+        "[eu.deploy.parameters]\nparameter_overrides = 'PermissionsBoundaryArn=arn:aws:iam::aws:policy/b'";
+    assertThat(target(own, SHELL, Optional.of(ACCOUNT)).mismatch()).isEmpty();
+  }
+
+  @Test
+  void copiedListIsShownWithoutComments() throws IOException {
+    String text = COMPANY.replace("[\"team=platform\"]", "[\n  'a=#1', # owner\n  'b=2',\n]");
+    assertThat(target(text, SHELL, Optional.of(ACCOUNT)).inherited().orElseThrow().copied())
+        .containsEntry("tags", "['a=#1', 'b=2']");
+  }
+
   private static DeployTarget target(String text, AwsAccount account, Optional<String> id)
       throws IOException {
     SamConfig config =

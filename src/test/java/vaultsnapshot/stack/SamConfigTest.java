@@ -172,6 +172,14 @@ final class SamConfigTest {
   }
 
   @Test
+  void defaultIsChosenOnlyIfItsStackIsFree() throws IOException {
+    String live = usedByProduction().replace("[default.", "[live.");
+    assertThat(choose(live, "west", null)).isEqualTo("west");
+    assertThat(choose(live.replace("\"vault-snapshot\"", "\"live\""), "west", null))
+        .isEqualTo("default");
+  }
+
+  @Test
   void environmentThatLostItsParametersIsNotTakenOver() {
     assertThatThrownBy(() -> choose(SAVED_TABLE, "eu", null)).hasMessageContaining("--save-params");
   }

@@ -39,10 +39,27 @@ record AccountDialog(CommandContext context, DeployTarget target) {
 
   /** Returns whether to continue. Scripts get no question, which would consume another's answer. */
   boolean confirmAccount(boolean dryRun) throws IOException, InterruptedException {
-    if (target.mismatch().isEmpty()) {
+    if (target.mismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
       return true;
     }
-    DeployTarget.Mismatch other = target.mismatch().get();
+    target.mismatch().ifPresent(this::warnAboutAccount);
+    target.overriddenProfile().ifPresent(this::warnAboutProfile);
+    return dryRun
+        || !context.terminal()
+        || context.confirms("Continue in your current AWS account?");
+  }
+
+  private void warnAboutProfile(String saved) {
+    context.warn(
+        "Warning: [%s] has the AWS profile %s, but you passed --profile %s. Setup keeps the file's profile, so commands without --profile may use a different account than the secret's. Omit --profile, or change the profile in %s."
+            .formatted(
+                target.config().environment(),
+                Printable.shellWord(saved),
+                Printable.shellWord(target.account().profile().orElseThrow()),
+                target.config().file()));
+  }
+
+  private void warnAboutAccount(DeployTarget.Mismatch other) {
     context.warn(
         "Warning: [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
             .formatted(
@@ -51,8 +68,5 @@ record AccountDialog(CommandContext context, DeployTarget target) {
                 accountId(),
                 other.existing().environment(),
                 other.existing().setting("profile").map(Printable::shellWord).orElse("NAME")));
-    return dryRun
-        || !context.terminal()
-        || context.confirms("Continue in your current AWS account?");
   }
 }

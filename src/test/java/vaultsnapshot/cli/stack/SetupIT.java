@@ -493,7 +493,72 @@ final class SetupIT {
     assertThat(setUpOnATerminal(aws)).contains("add --profile company", "exit 2");
   }
 
-  private String setUpOnATerminal(Map<String, String> awsVariables) throws Exception {
+  @Test
+  @Tag("openbao-only")
+  void secretOfAnotherClusterIsNotToBeRotated() throws IOException {
+    String arn = secrets.createSecret(request -> request.name(stack).secretString("canary")).arn();
+
+    assertRefused("may belong to another cluster");
+    assertThat(cli.err()).contains(arn + " has no", "--config-env").doesNotContain("Rotate");
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void unreadableSecretInAnotherAccountIsExplained() throws IOException {
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replaceFirst("123456789012", "111122223333")
+            .replace("=production", "=main"));
+    MockResponse found =
+        new MockResponse.Builder()
+            .body("{\"ARN\": \"arn:aws:secretsmanager:eu-central-1:111122223333:secret:s-a1B2c3\"}")
+            .build();
+    MockResponse denied =
+        new MockResponse.Builder()
+            .code(400)
+            .body("{\"__type\": \"AccessDeniedException\"}")
+            .build();
+    try (MockWebServer aws = new MockWebServer()) {
+      List.of(denied, found, denied).forEach(aws::enqueue);
+      aws.start();
+      System.setProperty(ENDPOINT, aws.url("/").toString());
+      for (String action : List.of("DescribeSecret", "GetSecretValue")) {
+        assertThat(setUp(YES)).as(cli.err()).isEqualTo(ExitCode.FAILED);
+        assertThat(cli.err())
+            .contains(
+                action,
+                "111122223333, but your current account is 000000000000",
+                "delete the secret");
+      }
+    } finally {
+      System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());
+    }
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void firstClusterAsksAboutAnotherAccountAndProfile() throws Exception {
+    Files.writeString(
+        file,
+        "[default.deploy.parameters]\nprofile = 'prod'\nrole_arn = 'arn:aws:iam::111122223333:role/cfn'\nstack_name = '%s'"
+            .formatted(stack));
+    Path credentials =
+        Files.writeString(
+            folder.resolve("credentials"),
+            "[other]\naws_access_key_id=test\naws_secret_access_key=test\n");
+    Map<String, String> aws = new HashMap<>(LocalAws.shared().environment());
+    aws.put("AWS_SHARED_CREDENTIALS_FILE", credentials.toString());
+    assertThat(setUpOnATerminal(aws, "--profile", "other"))
+        .contains(
+            "uses AWS account 111122223333",
+            "has the AWS profile prod",
+            "Continue in your current AWS account?",
+            "exit 3");
+  }
+
+  private String setUpOnATerminal(Map<String, String> awsVariables, String... options)
+      throws Exception {
     LocalAws aws = LocalAws.shared();
     variables.putAll(awsVariables);
     variables.putAll(
@@ -509,7 +574,9 @@ final class SetupIT {
     return new Terminal(folder, variables)
         .run(
             CommandLineProcess.inShell(aws)
-                + " setup --cluster-name staging --email a@example.com --yes || echo exit $?",
+                + " setup --cluster-name staging --email a@example.com --yes "
+                + String.join(" ", options)
+                + " || echo exit $?",
             screen -> screen.endsWith("[y/N] ") ? "n" : "");
   }
 
