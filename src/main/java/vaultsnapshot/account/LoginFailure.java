@@ -104,7 +104,7 @@ final class LoginFailure {
             chain
                 .with(ProfileProperty.CREDENTIAL_PROCESS)
                 .map(name ->
-                    "Log in with the credential_process tool of the profile '%s', or correct that setting."
+                    "Log in with the credential_process tool of the profile '%s', or correct credential_process in your AWS config file."
                         .formatted(name)));
   }
 

@@ -80,7 +80,7 @@ public record AlarmTopicCheck(BackupStack stack) {
     return new Finding(
         Result.NOTE,
         "unsubscribe link",
-        "One click on the unsubscribe link in an email to %s stops all alerts, and email scanners follow links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
+        "One click on the unsubscribe link in an email to %s stops all alerts to that address, and email scanners follow links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
             .formatted(email()));
   }
 

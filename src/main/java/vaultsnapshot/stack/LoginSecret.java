@@ -53,7 +53,7 @@ record LoginSecret(AwsAccount account, String id) {
     if (pem.length() > MAX_CA_LENGTH) {
       throw new InvalidInputException(
           "Settings",
-          "Your %d CA certificates don't fit in an AWS secret. Set VAULT_CACERT to a file with only the cluster's CA"
+          "Your %d CA certificates don't fit in a Secrets Manager secret. Set VAULT_CACERT to a file with only the cluster's CA"
               .formatted(vault.caCertificates().size()));
     }
     return Optional.of(pem).filter(text -> !text.isEmpty());
@@ -73,7 +73,7 @@ record LoginSecret(AwsAccount account, String id) {
             });
     if (found.map(DescribeSecretResponse::deletedDate).isPresent()) {
       throw new InvalidInputException(
-          "Can't use the existing AWS secret",
+          "Can't use the existing Secrets Manager secret",
           id
               + " is marked for deletion. Nothing was changed. Run 'aws secretsmanager restore-secret', or 'delete-secret' with --force-delete-without-recovery.");
     }

@@ -38,7 +38,7 @@ record ParameterCheck(BackupStack stack) {
       }
       String text =
           wanted.containsKey(name)
-              ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy, or correct the file."
+              ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy to apply the file's value, or correct the file."
                   .formatted(deployed, config.file(), value)
               : "The stack has \"%s\", but %s doesn't set it. SAM keeps the deployed value when you remove a parameter. Add '%s=\"%s\"' to use the default, or add the deployed value, then run sam deploy."
                   .formatted(deployed, config.file(), name, value);

@@ -158,7 +158,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
             ? adviceIfOwn
             : "The secret may belong to another cluster, whose backups would stop if you overwrote it. To give this cluster its own secret and stack, choose a new name with --config-env. If the secret does belong to this cluster, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
     return new InvalidInputException(
-        "Can't use the existing AWS secret",
+        "Can't use the existing Secrets Manager secret",
         "%s %s. Nothing was changed. %s".formatted(arn, problem, advice));
   }
 
@@ -212,7 +212,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         || !now.secretArn().equals(plan.secretArn())
         || !now.config().text().equals(plan.config().text())) {
       throw new ExplainedException(
-          "Vault, the AWS secret or %s has changed since the plan. Nothing was changed. Run the command again."
+          "Vault, the Secrets Manager secret or %s has changed since the plan was made, so setup stopped without writing anything. Run the command again."
               .formatted(plan.request().file()));
     }
     try {
@@ -273,7 +273,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
       throw new ExplainedException(failed.reason());
     } else if (!capabilities.contains("read")) {
       throw new ExplainedException(
-          "The new Vault credentials aren't allowed to read snapshots. Their token has the capabilities "
+          "The new Vault credentials aren't allowed to read snapshots. The AppRole's policy must grant 'read' on sys/storage/raft/snapshot. On that path, the token has the capabilities "
               + capabilities
               + ".");
     }

@@ -39,7 +39,7 @@ public record SetupRequest(
     if (environment.isEmpty() && own.size() > 1) {
       throw new InvalidInputException(
           file.toString(),
-          "the environments %s have this cluster name. Choose one with --config-env."
+          "the environments %s have the same ClusterName. Choose one with --config-env."
               .formatted(own));
     }
     String fresh = isTaken(first) ? cluster.replace('.', '-') : SamConfig.DEFAULT;
@@ -47,7 +47,7 @@ public record SetupRequest(
     if (!own.contains(config.environment()) && isTaken(config)) {
       throw new InvalidInputException(
           file.toString(),
-          "the environment %s or its stack %s belongs to another cluster, whose backups would stop. Choose a new name with --config-env."
+          "the environment %s or its stack %s belongs to another cluster, whose backups would stop if you reused it. Choose a new environment name with --config-env."
               .formatted(config.environment(), stack(config)));
     }
     return config;

@@ -33,7 +33,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
       if (DeployedFunction.neverStarted(failure)) {
         throw new ExplainedException(
             failure.getMessage()
-                + " The function didn't start, so no backup is running. Fix the cause, and run the command again.",
+                + " The function didn't start, so this command took no backup. Fix the cause, and run the command again.",
             failure);
       }
       throw new ExplainedException(

@@ -53,7 +53,7 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
     return "Passed: The keys decrypt "
         + (entries.locked() == 0
             ? "the whole snapshot."
-            : "everything except the namespaces that have their own keys.")
+            : "everything except the namespaces that have their own unseal keys.")
         + (authentic ? "" : " The snapshot wasn't checked for tampering.");
   }
 }

@@ -47,7 +47,7 @@ public final class ManualBackup {
           .problems()
           .add(
               "Or add --cluster NAME,",
-              "which stores the snapshot in the bucket of that cluster's stack.");
+              "which stores the snapshot in the bucket of that cluster's CloudFormation stack.");
     }
     environment.problems().throwIfAny("Settings");
     boolean quiet = output == Output.NOTHING;

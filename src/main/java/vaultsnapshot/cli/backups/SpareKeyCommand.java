@@ -44,11 +44,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
       "  vault-snapshot spare-key backup.snap --spare-key spare.json"
     },
     description =
-        "Creates a spare key for a cluster that auto-unseals with AWS KMS. A spare key is"
-            + " a copy of the root key, encrypted with the recovery keys. Run this while KMS"
-            + " still works: it reads a snapshot, prompts for the recovery keys, and stores the"
-            + " spare key under the cluster's S3 prefix. After each rekey, take a backup and run"
-            + " it again.")
+        "Creates a spare key for a cluster that auto-unseals with AWS KMS. A spare key is a copy of the root key, encrypted with the recovery keys. Run this while KMS still works: it reads a snapshot, prompts for the recovery keys, and stores the spare key under the cluster's S3 prefix. After each rekey, take a backup and run this command again.")
 public final class SpareKeyCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -73,8 +69,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
       context.print("Stored the spare key as " + location);
       context.print(
           file.isPresent()
-              ? "Keep this file with the snapshots. The backup audit doesn't check local"
-                  + " files, so remember to create a new spare key after each rekey."
+              ? "Keep this file with the snapshots. You won't get an alert when a local spare key becomes outdated, so create a new spare key after each rekey."
               : "The daily backup audit alerts you if the spare key becomes outdated, for"
                   + " example after a rekey.");
       context.print(
@@ -99,7 +94,8 @@ public final class SpareKeyCommand implements Callable<Integer> {
       }
     } else if (Files.exists(file.get(), LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidInputException(
-          "--spare-key", "the file exists. Older snapshots may need it, so choose a new name");
+          "--spare-key",
+          "the file exists. Older snapshots may need the spare key in it, so choose a new name");
     } else if (!Files.isWritable(file.get().toAbsolutePath().resolveSibling("."))) {
       throw new InvalidInputException("--spare-key", "its directory doesn't exist or is read-only");
     }

@@ -52,7 +52,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
             + " checksums and with their receipts (the .json metadata stored with each backup).")
 public final class VerifyCommand implements Callable<Integer> {
   private static final String DELETED =
-      "The snapshot was deleted, but its receipt (.json metadata file) still exists. To undelete the snapshot, follow docs/operate/retention.md. If you deleted it on purpose, delete the receipt too";
+      "The snapshot was deleted, but its receipt (.json metadata file) still exists. To undelete the snapshot, follow docs/operate/retention.md. If you deleted the snapshot on purpose, delete the receipt too";
 
   private final CommandContext context;
 

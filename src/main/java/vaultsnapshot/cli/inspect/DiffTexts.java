@@ -271,7 +271,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     List<String> notes = new ArrayList<>();
     if (diff.from().isAfter(diff.to())) {
       notes.add(
-          "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted.");
+          "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted. Swap the two snapshots for the usual order.");
     }
     if (diff.otherCluster()) {
       notes.add("The snapshots come from different clusters.");

@@ -173,7 +173,7 @@ public record KvCommand(CommandContext context) {
       KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       if (secret.isDeleted()) {
         context.note(
-            "This version was deleted before the snapshot was taken. The snapshot still contains its data.");
+            "This version was deleted before the snapshot was taken. The snapshot still contains its data, because the version wasn't destroyed.");
       }
       if (field.isPresent()) {
         printField(secret, field.get());

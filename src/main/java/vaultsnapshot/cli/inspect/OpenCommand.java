@@ -75,7 +75,8 @@ public final class OpenCommand implements Callable<Integer> {
 
   @Option(
       names = "--record",
-      description = "Record the command's result as a restore test, which 'status' shows.")
+      description =
+          "Save COMMAND's success or failure in S3, so that 'status' shows it as the latest restore test.")
   private boolean record;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
@@ -165,9 +166,7 @@ public final class OpenCommand implements Callable<Integer> {
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
           RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
-              "Any user on this machine can log in to the temporary server with the"
-                  + " snapshot's passwords, secret IDs and root tokens, including those that"
-                  + " were later deleted.");
+              "Any user on this machine can log in to the temporary server with the snapshot's passwords, secret IDs and root tokens, including those that were later deleted from your cluster.");
           String time = selected.takenAt().map(", %s,"::formatted).orElse("");
           context.note(
               selected.title() + time + " is open. Nothing that you do here changes your cluster.");

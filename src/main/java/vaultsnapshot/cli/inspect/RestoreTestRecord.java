@@ -75,8 +75,7 @@ final class RestoreTestRecord {
     if (other.isPresent()) {
       throw new InvalidInputException(
           "--record",
-          ("the snapshot belongs to the cluster %s, but this restore test is for %s."
-                  + " Nothing was recorded. Correct the snapshot, --cluster or CLUSTER_NAME")
+          "the snapshot belongs to the cluster %s, but this restore test is for %s. Nothing was recorded. Choose another snapshot, or correct --cluster or CLUSTER_NAME"
               .formatted(owner, Printable.line(other.get())));
     }
   }

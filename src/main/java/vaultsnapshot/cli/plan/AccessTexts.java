@@ -47,7 +47,7 @@ public final class AccessTexts {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->
           partial + " (your token can't read all roles, users, entities and groups)";
-      case NEEDS_SNAPSHOT -> partial + " (add --exact to count all of them in a snapshot)";
+      case NEEDS_SNAPSHOT -> partial + " (add --exact to count everything that uses this policy)";
     };
   }
 

@@ -11,12 +11,12 @@ final class NoticeTexts {
   static String of(Notice code, NoteText note) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          "The snapshots span a longer period than you asked for, so intended changes may be reverted too. Only KV v2 writes have timestamps; check other paths yourself. Data that is in neither snapshot can't be recovered.";
+          "The snapshots span a longer period than you asked for, so intended changes may be reverted too. Only KV v2 writes have timestamps, so review the plan's other paths and exclude changes that you want to keep. Data that is in neither snapshot can't be recovered.";
       case SERVER_UPGRADED ->
-          "The server was upgraded from %s to %s in this period. Changes known to come from an upgrade aren't reverted. If the plan lists others that the upgrade caused, exclude them."
+          "The server was upgraded from %s to %s in this period. Changes known to come from an upgrade aren't reverted. If the plan lists other changes that the upgrade caused, skip them with --exclude."
               .formatted(note.note().values().getFirst(), note.note().values().getLast());
       case OTHER_CLUSTER ->
-          "Warning: The snapshot is from another cluster, %s (ID %s). Unless you have rebuilt the cluster, check VAULT_ADDR and the snapshot."
+          "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if you have rebuilt the cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(note.value(1), note.value(0));
       case NEWER_SNAPSHOT ->
           "A later snapshot has newer data for %s. Exclude that path here, and undo it from %s"
@@ -24,7 +24,7 @@ final class NoticeTexts {
       case OVERWRITE_ASSUMED ->
           "This plan overwrites current values, as if you had passed --overwrite.";
       case VERSION_CHOSEN_BY_DATE ->
-          "This plan uses version %s, written %s, which Vault still holds. It predates the snapshot, but neither its value nor the secret's metadata was compared with the snapshot."
+          "This plan uses version %s, written %s, which Vault still holds. That version was chosen because it predates the snapshot. Neither its value nor the secret's metadata was compared with the snapshot."
               .formatted(note.value(0), note.value(1));
       case NEW_IDS ->
           "Entities, groups and CAs are recreated with new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
@@ -34,7 +34,7 @@ final class NoticeTexts {
           "Your token sees no secrets engine at %s, so it will be enabled again, as with:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
       case DIFFERENT_ENGINE ->
-          "%s is a different mount than in the snapshot. Your token can't see the original, so the items will be written to the new mount."
+          "%s is a different mount than in the snapshot. The original is disabled or hidden from your token, so the items will be written to the new mount."
               .formatted(note.paths());
       case WITHOUT_KV_HISTORY -> recoveredWithout("older versions and soft-deleted secrets", note);
       case WITHOUT_PKI_HISTORY ->
@@ -45,7 +45,7 @@ final class NoticeTexts {
       case WHOLE_MOUNTS ->
           "Entire mounts are recovered as the snapshot has them, without leases, tokens or later key versions. Users, secret IDs and certificates that were revoked after the snapshot become valid again.";
       case DATABASE_PASSWORDS ->
-          "If a database's root password has changed since the snapshot, you must set it again. Static roles will be rotated.";
+          "If a database's root password has changed since the snapshot, write the current password to Vault's connection (MOUNT/config/NAME) afterwards. Static roles will be rotated.";
       case ADDED_SINCE ->
           "Kept %s created since the first snapshot. To list all remaining differences, run:%s"
               .formatted(Amounts.count(note.note().paths().size(), "item"), note.suggest().diff());
@@ -56,14 +56,15 @@ final class NoticeTexts {
       case ISSUED_SINCE ->
           "Secret IDs (%s) and tokens (%s) issued since the first snapshot remain valid: 'undo' doesn't lock out an attacker."
               .formatted(note.value(0), note.value(1));
-      case LOST_WRITES -> "Warning: Other writes made during the downtime may be lost.";
+      case LOST_WRITES ->
+          "Warning: Other writes made during the downtime may be lost, whether a client or Vault itself made them.";
       case CLUSTER_NEEDS_ATTENTION ->
-          "A node may lack the recovered data, or client requests may still be paused. See the messages above.";
+          "A standby node may not have the recovered data, or clients may still be blocked with HTTP 429. See the messages above.";
     };
   }
 
   private static String recoveredWithout(String lost, NoteText note) {
-    return "%s is recovered without %s. In the snapshot's own cluster, --whole recovers everything, as long as the engine is still disabled or empty."
+    return "%s is recovered without %s. To recover everything, use --whole instead. That works only in the cluster that the snapshot came from, while the engine is still disabled or empty."
         .formatted(note.paths(), lost);
   }
 }

@@ -21,17 +21,17 @@ final class OmissionTexts {
           "without %s, which this server lacks, so it may allow more than before"
               .formatted(note.values());
       case UNREADABLE_TUNING ->
-          "some tuning may still differ, because your token can't read all of it";
+          "some tuning may still differ, because your token can't read all of the mount's settings";
       case NEWER_KEY_VERSIONS -> "without any key versions created after the snapshot";
       case UNCHECKED_REFERENCE ->
           "its reference to %s may be broken; your token can't check that ID"
               .formatted(note.paths());
       case ID_OF_COPY ->
-          "was recreated, and keeps its new ID; add --exact --overwrite for the original ID";
+          "was recreated, and keeps its new ID; add --exact --overwrite to recover the original ID";
       case ID_IN_OTHER_CLUSTER ->
           "keeps its current ID; it is matched by name only, because the snapshot is from another cluster";
       case ALIAS_IDS ->
-          "its aliases keep their new IDs; add --exact --overwrite for the original IDs";
+          "its aliases keep their new IDs; add --exact --overwrite to recover the original IDs";
       case MFA_SECRETS -> "any MFA secrets that it has lost are not recovered";
       case ISSUER_ID ->
           "gets a new ID, so also recover the roles that use the old ID: " + note.paths();

@@ -33,6 +33,8 @@ public record PlanReport(
   }
 
   /**
+   * The cluster that the plan changes.
+   *
    * @param namespace the one in which the user types paths
    */
   public record Cluster(String address, String id, String name, String namespace) {}

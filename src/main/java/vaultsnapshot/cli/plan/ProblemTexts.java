@@ -14,7 +14,7 @@ final class ProblemTexts {
       case ERROR -> note.note().values().getFirst();
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(note.ownPath());
       case PATH_SYNTAX ->
-          "Type the path as 'vault-snapshot diff' prints it. End it with a slash for everything below it.";
+          "Type the path as 'vault-snapshot diff' prints it. End it with a slash to select everything below it.";
       case SIMILAR_PATHS ->
           "The snapshot has: %s%s"
               .formatted(
@@ -31,7 +31,7 @@ final class ProblemTexts {
               .formatted(note.ownPath(), note.paths());
       case EMPTY_IN_SNAPSHOT -> "%s is empty in this snapshot.".formatted(note.ownPath());
       case ONLY_DELETED_SECRETS ->
-          "%s has %s, all deleted before the snapshot was taken."
+          "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
               .formatted(note.ownPath(), note.count(0, "secret"));
       case IS_NAMESPACE -> "This is a namespace. Specify the mounts or items in it.";
       case NAMESPACE_UNAVAILABLE -> "Its namespace doesn't exist, or your token can't use it.";
@@ -43,12 +43,13 @@ final class ProblemTexts {
           "The current value differs from the snapshot. To replace it, add --overwrite.";
       case VERSION_STILL_HELD -> kvCommands(note);
       case MOUNT_MISSING ->
-          "Nothing is mounted at %s. Recover that mount in the same run.".formatted(note.paths());
+          "Nothing is mounted at %s. Add that path to the command to recover the mount too."
+              .formatted(note.paths());
       case MOUNT_REPLACED ->
-          "Its mount was disabled, or the snapshot is from another cluster. A new mount has different salts and keys, so recover the entire mount:"
+          "Its mount was disabled, or the snapshot is from another cluster. This item only works with the original mount's salts and keys, so recover the entire mount:"
               + note.suggest().recover(note.other(), "--whole");
       case MOUNT_IN_OTHER_NAMESPACE ->
-          "Its mount has moved to another namespace. Move it back first.";
+          "Its mount has moved to another namespace. Move the mount back first.";
       case MOUNT_PATH_TAKEN ->
           "The mount can't move back from %s, because another mount has its old path. Move the other mount first."
               .formatted(note.paths());
@@ -60,38 +61,38 @@ final class ProblemTexts {
       case PLUGINS_UNREADABLE ->
           "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
       case QUOTA_FROM_PAUSE ->
-          "The snapshot was taken while 'recover' or 'undo' had lowered the quotas to block client requests. Choose another snapshot.";
+          "The snapshot was taken while 'recover' or 'undo' had lowered the rate limit quotas to block client requests, so it doesn't have your real limits. Choose another snapshot.";
       case QUOTA_MOUNT_MOVED ->
-          "Its mount had moved from %s, and the snapshot doesn't record where to. Create a quota with this name, the mount's current path and a high rate. Then retry with --overwrite."
+          "This quota's mount had moved from %s, and the snapshot doesn't have the new path. Create a quota with this name, the mount's current path and a high rate. Then retry with --overwrite to recover the quota's settings."
               .formatted(note.paths());
       case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
       case NEEDS_EXACT ->
-          "Vault's API can't unset %s. Add --exact to revert that, with downtime."
+          "Vault's API can't unset %s. Add --exact to revert the change in Vault's storage instead, which needs downtime."
               .formatted(note.values());
       case DIFFERENT_KEY ->
-          "Vault has a different key with this name: it was recreated, trimmed or restored. To recover the old key under another name, use 'recover' with --to. To replace the current key, use --old-credentials: 'undo' then renames the current key, and 'recover' deletes it permanently.";
+          "Vault has a different key with this name: it was recreated, trimmed or restored. To recover the old key under another name, use 'recover' with --to. To replace the current key, use --old-credentials: with 'undo', the current key is kept under a new name; with 'recover', it is deleted permanently.";
       case KEY_TRIMMED ->
           "Its versions before %s were trimmed, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "It keeps its current %s, to match its current password or key. To revert both settings and credentials, run:%s"
+          "It keeps its current %s, because the old settings may not work with its current password or key. To revert both settings and credentials, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
       case ROLE_ID_TAKEN ->
-          "A different role now has its role ID. Change that role's ID, then retry.";
+          "A different role now has its role ID. Change the other role's ID, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
-          "%s now manages one of this library's accounts. Remove the account there, or exclude this library."
+          "%s now manages one of this LDAP library's accounts. Remove the account from that role or library, or exclude this library."
               .formatted(note.paths());
       case NAME_IN_USE ->
-          "A different item now has its name. Rename that item, then retry. If the snapshot has that item under another name, you can recover both together.";
+          "A different item now has its name. Rename the other item, then retry. Or, if the other item was renamed after the snapshot, recover both together so that each gets its old name.";
       case ISSUER_NAME_IN_USE ->
           "A different CA now has its name. Rename that CA, then retry:"
               + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
-          "Its CA is missing. Recover it together with %s.".formatted(note.paths());
+          "Its CA is missing. Add %s to the command to recover the CA too.".formatted(note.paths());
       case ISSUER_REVOKED ->
-          "This CA was revoked after the snapshot, and revocations are never reverted.";
+          "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->
           "%s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate."
               .formatted(note.paths());
@@ -100,16 +101,16 @@ final class ProblemTexts {
       case ENTITY_MISSING ->
           "Its entity is missing. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
-          "Its alias now belongs to %s, which can't be deleted automatically because it was excluded, disabled or edited. Note that entity's settings, delete the entity, and retry. Then apply the settings to the recovered entity."
+          "Its alias now belongs to %s, which can't be deleted automatically because it was excluded, disabled or edited. Write down that entity's settings, delete it, and retry. Then apply the settings to the recovered entity."
               .formatted(note.paths());
       case GROUP_CYCLE ->
           "Adding this group back to %s would create a membership cycle. Remove that group from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "The snapshot's version of this item refers to an ID that no longer exists, which would break a working reference. In the same run, also recover %s %s."
+          "The snapshot's version of this item refers to an ID that no longer exists, so recovering it alone would break a reference that works now. In the same run, also recover %s %s."
               .formatted(note.paths(), withOldId(note));
       case DEAD_REFERENCE ->
-          "It refers to %s by an ID that no longer exists, so the reference won't work. Recover that item %s."
+          "It refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
               .formatted(note.paths(), withOldId(note));
       case ID_IN_USE ->
           "Recovering this item replaces its current ID, which is still used by %s. Recover those items in the same run, or remove the ID from them."
@@ -129,7 +130,7 @@ final class ProblemTexts {
           "Your own token would gain the policy %s, which has a deny rule."
               .formatted(note.values());
       case NEEDS_OTHER_TOKEN ->
-          "The run might then be unable to finish. Use a root token, or a token with no entity and a policy that this run doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
+          "Your token could lose access before the command finishes. Use a root token, or a token with no entity and a policy that this run doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
       case STILL_DIFFERS -> "It still differs from the snapshot. Run the command again.";
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
       case NOT_IN_SAVED_PLAN -> "would have to change too, but isn't in the saved plan";
@@ -150,7 +151,7 @@ final class ProblemTexts {
   }
 
   private static String kvCommands(NoteText note) {
-    return "Vault still holds version %s, which predates the snapshot but wasn't compared with it. To make it current, run:%s%s"
+    return "Vault still holds version %s, which predates the snapshot. Its value wasn't compared with the snapshot's. To make that version current, run:%s%s"
         .formatted(
             note.value(0),
             Boolean.parseBoolean(note.value(1))

@@ -30,9 +30,9 @@ final class ReasonTexts {
           "keeps its current %s, because the matching password or key has changed too"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
-          "keeps its current policies, because the old ones were granted with a different "
+          "keeps its current policies, because the old ones were granted when it had a different "
               + note.values();
-      case LIFTS_REVOCATION -> "the old CRL lacks certificates that are now revoked";
+      case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
           "version %s, which had the old value, was destroyed after the second snapshot"
               .formatted(note.values());
@@ -53,7 +53,7 @@ final class ReasonTexts {
       case UNKNOWN_RECORD ->
           "unrecognized storage entry: the change could be damage, or routine work such as a password rotation";
       case AUDIT_DEVICE ->
-          "A broken audit device can block the cluster, so re-enable it yourself, with the options from your own configuration.";
+          "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
           "Only 'restore' recovers an entire namespace. To get only its secrets, transit keys, CAs and policies, run 'bao namespace create', and then 'recover' with their paths.";
       case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
@@ -64,7 +64,7 @@ final class ReasonTexts {
       case FIXED_RECORD ->
           "This is a salt, an engine's internal key, or an unrecognized storage entry. Reverting it could make newer data unreadable. Recover the entire mount, or use 'restore'.";
       case INCOMPLETE_ENGINE ->
-          "The mount was already being disabled in the first snapshot, so its data may be incomplete. Choose an earlier FROM.";
+          "The mount was already being disabled in the first snapshot, so its data may be incomplete. Choose an earlier snapshot as FROM.";
       case KV_UPGRADED -> "It was upgraded from KV v1 to v2, which Vault can't revert.";
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
@@ -79,18 +79,18 @@ final class ReasonTexts {
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);
       case LINK_LEFT_OUT ->
-          "not linked to %s, which no longer exists or isn't selected".formatted(note.paths());
+          "not linked to %s, which no longer exists or is excluded".formatted(note.paths());
       case LINKED_TO_COPY ->
-          "the recreated %s has the original's settings and aliases, so it gets the membership; exclude it if it isn't the same identity"
+          "the recreated %s has the original's settings and aliases, so it gets the membership; exclude that path if it is a different user or group"
               .formatted(note.paths());
       case ALREADY_DELETED ->
-          "was already deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
+          "was already soft-deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
       case EXPIRED -> "expired on a schedule that was set before the incident";
       case DESTROYED_VERSIONS ->
           "its older versions (%s) stay destroyed in Vault. To read one from the snapshot, run:%s"
               .formatted(note.values(), readVersion(note));
       case REMOVED_VERSIONS ->
-          "the lower max_versions removed older versions (%s). To read one from the snapshot, run:%s"
+          "lowering max_versions removed older versions (%s). To read one from the snapshot, run:%s"
               .formatted(note.values(), readVersion(note));
     };
   }
@@ -146,7 +146,8 @@ final class ReasonTexts {
       case CYCLE ->
           "To revert it anyway, remove that subgroup, and run:" + suggest.undoUpToNow(only);
       case ENGINE_ELSEWHERE ->
-          "To revert it anyway, move the mount back, and run:" + suggest.undoUpToNow(only);
+          "To revert it anyway, move the mount back to its original path, and run:"
+              + suggest.undoUpToNow(only);
       default -> "To revert it anyway, run:" + suggest.undoUpToNow(only);
     };
   }

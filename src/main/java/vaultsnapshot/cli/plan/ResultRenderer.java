@@ -95,7 +95,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     }
     return "Nothing was changed."
         + (report.plan().skipped().isEmpty() && report.excluded().isEmpty()
-            ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. To find out when it changed, run 'vault-snapshot diff --since 7d'."
+            ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. To find out when the data changed, run 'vault-snapshot diff --since 7d'."
             : "");
   }
 
@@ -178,7 +178,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     long versions = countRemaining(Reason.REMOVED_VERSIONS);
     return (credentials == 0
             ? ""
-            : " The changed credentials of %s were not reverted."
+            : " The changed credentials of %s were not reverted; Vault still has the current ones."
                 .formatted(Amounts.count(credentials, "item")))
         + (versions == 0
             ? ""

@@ -11,7 +11,8 @@ final class SideEffectTexts {
       case RECREATED -> "was deleted and recreated since the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION -> "version %s stays in its history".formatted(note.values());
-      case DESTROYS_VERSIONS -> "with this max_versions, the next write destroys older versions";
+      case DESTROYS_VERSIONS ->
+          "with the snapshot's max_versions, the next write destroys older versions";
       case EVICTS_VERSIONS ->
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();
@@ -30,7 +31,7 @@ final class SideEffectTexts {
       case RESETS_TO_DEFAULTS -> "resets it to the defaults";
       case REPLACES_DEFAULTS -> "replaces the defaults";
       case UNRECOGNIZED_RECORD ->
-          "unrecognized storage entry; could make a used one-time credential valid again";
+          "unrecognized storage entry; recovering it could make a used one-time credential valid again";
       case WITH_SECRET_IDS ->
           "with %s, even if destroyed or used up since".formatted(note.count(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";
@@ -50,7 +51,7 @@ final class SideEffectTexts {
       case NEW_ID -> "gets a new ID";
       case TAKES_ALIAS -> "takes its alias from the auto-created " + note.values();
       case DELETES_LOGIN_ENTITY ->
-          "deletes the auto-created %s, which has its alias; that entity's tokens stop working"
+          "deletes the auto-created %s, which now has this entity's alias; the deleted entity's tokens stop working"
               .formatted(note.values());
       case DELETES_ENTITY -> "deletes the recreated entity, whose tokens stop working";
       case DELETES_GROUP -> "deletes the recreated group, whose members lose its policies";
@@ -75,7 +76,8 @@ final class SideEffectTexts {
       case REATTACHES_QUOTA -> "applies to its original mount again";
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
-      case CHECKS_IN_ACCOUNTS -> "checks in its recovered accounts, which rotates their passwords";
+      case CHECKS_IN_ACCOUNTS ->
+          "checks in the library set's recovered accounts, which rotates their passwords";
     };
   }
 }

@@ -24,7 +24,7 @@ final class ActivityTexts {
     }
     if (!activity.revoking().isEmpty()) {
       lines.add(
-          "Leases of %s expired during the downtime, and Vault will revoke them a second time. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
+          "Leases of %s expired during the downtime, and Vault will revoke them a second time because the recovery brought them back. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
               .formatted(Printable.line(String.join(", ", activity.revoking()))));
     }
     return lines;
@@ -36,7 +36,7 @@ final class ActivityTexts {
     if (activity.unknownWrites() != 0) {
       items.add(
           Amounts.count(activity.unknownWrites(), "write")
-              + " of unknown origin (clients or expirations), seen in the Raft index");
+              + " of unknown origin (clients or expirations), detected because the Raft index advanced");
     }
     return String.join("", items.stream().map(item -> "\n  " + Printable.line(item)).toList());
   }

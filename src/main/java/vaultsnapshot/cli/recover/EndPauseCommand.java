@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.cluster.PauseState;
     header = "Unblock clients after 'recover' or 'undo' was killed.",
     footer = {"  vault-snapshot end-pause", "  vault-snapshot end-pause --yes"},
     description =
-        "Shows who paused client requests and when, and which rate limit quotas will change. After you confirm, resets the quotas. Requires VAULT_ADDR and an administrator's token.")
+        "An interrupted 'recover' or 'undo' can leave rate limit quotas that block all clients. Shows who ran it and when, and which quotas will change. After you confirm, resets the quotas. Requires VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
   private static final String WAY_OUT =
       """
@@ -69,7 +69,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     Optional<ClientPause> pause = ClientPause.find(api);
     if (pause.isEmpty()) {
       context.print(
-          "The cluster at %s is not paused. If only one node returns 429, restart that node."
+          "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If only one node returns HTTP 429, restart that node."
               .formatted(api.node()));
       return ExitCode.SUCCESS;
     }

@@ -51,7 +51,8 @@ record HeldVersionOffer(
         new PlanRenderer(report, layout, context.clock().instant()).complete(),
         context.out(),
         layout);
-    context.print("Answer n to decrypt the snapshot and compare first.");
+    context.print(
+        "Answer y to use the version that Vault still has, or n to decrypt the snapshot and compare first.");
     if (!context.confirms("Apply?")) {
       return false;
     }

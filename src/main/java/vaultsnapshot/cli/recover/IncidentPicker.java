@@ -52,7 +52,7 @@ final class IncidentPicker {
         show();
       } else {
         // The answer can be an unseal key, so it isn't repeated.
-        context.warn("That is neither a row of the list nor an option.");
+        context.warn("Type a row number from the list, a range such as 2-4, or q to quit.");
       }
     }
   }
@@ -88,7 +88,7 @@ final class IncidentPicker {
           count(interval, Change.Kind.ADDED),
           interval.example().map(Printable::shellWord).orElse(""));
     }
-    context.print("Changes after each snapshot, up to the next one (row 1: up to now):");
+    context.print("Changes between each snapshot and the next (row 1 ends at the current data):");
     context.printData(table.text());
   }
 

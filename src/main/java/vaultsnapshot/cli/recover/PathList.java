@@ -88,7 +88,7 @@ final class PathList {
               && !path.group("rest").matches("(\\h\\h|\\t).*"))) {
         throw invalid(
             i,
-            "is neither a line of 'diff' nor a path. Put a path with spaces in straight quotes, as in 'secret/my app'");
+            "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
       }
       String name = nameIn(path);
       // Such a line says that an engine was moved, and nothing about its items.
@@ -98,7 +98,7 @@ final class PathList {
     if (paths.isEmpty()) {
       throw new InvalidInputException(
           "--paths",
-          "the file has no path. Lines with + don't count, because added items are never deleted");
+          "the file has no path to recover. List one path per line. Lines that start with + are ignored, because they are items added after the snapshot, which this command keeps");
     }
     return List.copyOf(paths);
   }

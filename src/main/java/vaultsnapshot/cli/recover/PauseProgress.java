@@ -49,7 +49,7 @@ public final class PauseProgress implements PauseListener {
   @Override
   public void postponed(Duration time) {
     context.print(
-        "Waiting %s until no password rotation or lease expiration is due. Client requests aren't paused yet."
+        "Waiting %s so that no password rotation or lease expiration falls within the downtime. Client requests aren't paused yet."
             .formatted(PlanRenderer.duration(time)));
   }
 

@@ -70,7 +70,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
     }
     try {
       result.requireSuccess();
-      context.print("The data is written. Checking that it works.");
+      context.print("The data is written. Checking that Vault can read it.");
       PauseCheck check = PauseCheck.after(cluster, plan, readBack);
       reportCluster(check, plan, result);
       return resultOf(check, result);
@@ -78,7 +78,7 @@ record PauseStep(ClusterAccess access, PauseOptions options, RunRecord runRecord
       if (result.effect() != Effect.UNCHANGED) {
         PauseTexts.unfinished(plan).forEach(context::note);
         context.note(
-            "The command hasn't finished. Once the cluster responds, run it again to complete the remaining steps.");
+            "This command stopped before it finished. Once the cluster responds, run it again to complete the remaining steps.");
       }
       throw failure;
     }

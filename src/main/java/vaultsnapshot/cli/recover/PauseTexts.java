@@ -30,12 +30,12 @@ final class PauseTexts {
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
           Printable.line(
-              "The active node will reload, and seals itself if it can't reopen its audit devices: "
+              "The active node will reload its data, and seals itself if it can't reopen its audit devices. Check that they work before you continue: "
                   + String.join(", ", plan.auditDevices())));
     }
     if (!plan.seesRequests()) {
       lines.add(
-          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost, because the CLI can't read sys/in-flight-req. That requires Vault 1.10 or later and the 'read' capability.");
+          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost, because the CLI can't read sys/in-flight-req. Reading that path requires Vault 1.10 or later and the 'read' capability.");
     }
     if (!isAuthentic) {
       lines.add(
@@ -76,7 +76,7 @@ final class PauseTexts {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
       lines.add(
-          "If the data was written, recovered users and roles may still be locked out, and static roles need a rotation.");
+          "If the data was written, recovered users and roles may still be locked out by earlier failed logins, and static roles may have outdated passwords. Check sys/locked-users, and rotate the recovered static roles.");
     }
     if (plan.hasReadingStandbys()) {
       lines.add(
@@ -100,14 +100,14 @@ final class PauseTexts {
   /** Says what to do on a node. */
   static String standby(TargetCluster target, Standbys.Problem problem) {
     if (problem.answers()) {
-      return "The node %s refuses clients or lacks the recovered data. Restart and unseal it."
+      return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
           .formatted(problem.node());
     }
     return "The node %s can't be checked, because it is down, sealed or unreachable. %s"
         .formatted(
             problem.node(),
             target.openBao()
-                ? "After the recovery, start and unseal the node, and let it catch up with the leader. Then restart and unseal it once more to clear its caches. Otherwise it may refuse clients and lack the recovered data."
+                ? "After the recovery, start and unseal the node, and let it catch up with the leader. Then restart and unseal it once more to clear its caches. Otherwise it may reject client requests or serve outdated data."
                 : "It will catch up automatically once it is running and unsealed.");
   }
 }

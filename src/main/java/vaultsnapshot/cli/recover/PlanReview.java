@@ -177,7 +177,7 @@ final class PlanReview {
         // The answer can be an unseal key, so it isn't repeated.
         context.warn(
             host.isPresent()
-                ? "That is neither the host name nor an option."
+                ? "That doesn't match. Type the host name shown in the prompt, or q to quit."
                 : "Type y, n, or one of the options.");
       } else {
         confirmHost(dialog.pauseOptions().confirmed().or(() -> Optional.of(answer)));
@@ -257,7 +257,7 @@ final class PlanReview {
       if (start > 0
           && !context
               .ask(
-                  "Line %d of %d. Enter for more, q to go back ('d PATH' then shows one path): "
+                  "Line %d of %d. Enter for more, q for the menu (where 'd PATH' shows one path): "
                       .formatted(start, lines.size()),
                   "an answer")
               .isEmpty()) {

@@ -79,7 +79,10 @@ public final class RecoverCommand implements Callable<Integer> {
       description = "Read the paths from a file, such as saved output of 'diff'.")
   private Optional<Path> pathFile = Optional.empty();
 
-  @Option(names = "--old-credentials", description = "Also revert the passwords and keys of PATH.")
+  @Option(
+      names = "--old-credentials",
+      description =
+          "With --overwrite, also revert the passwords and keys that Vault stores for PATH.")
   private boolean oldCredentials;
 
   @Option(
@@ -99,7 +102,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--secret-version",
       paramLabel = "NUMBER",
-      description = "Recover this version instead of the newest.")
+      description = "Recover this KV version instead of the snapshot's newest.")
   private Optional<Long> version = Optional.empty();
 
   @Option(
@@ -221,7 +224,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (whole && (target.isPresent() || version.isPresent())) {
       throw new InvalidInputException(
           "--whole",
-          "recovers a mount unchanged, at its original path. Omit --to and --secret-version");
+          "can't be combined with --to or --secret-version, because it recovers the entire mount at its original path");
     }
     if (version.isPresent() && all.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
       throw new InvalidInputException("--secret-version", "needs the path of one KV secret");

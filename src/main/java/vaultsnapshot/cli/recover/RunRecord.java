@@ -97,7 +97,7 @@ final class RunRecord implements AutoCloseable {
             .print("Saved a record of this run: " + Printable.shellWord(file.get().toString()));
       } catch (ExplainedException failure) {
         context.warn(
-            "Warning: The file that records this run has its plan, but the result couldn't be added. "
+            "Warning: The result couldn't be added to this run's local JSON report, which contains only the plan. This doesn't affect the data in Vault. "
                 + failure.getMessage());
       }
       file = Optional.empty();

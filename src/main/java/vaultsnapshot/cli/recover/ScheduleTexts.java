@@ -21,7 +21,7 @@ final class ScheduleTexts {
       lines.add(
           schedule.attempts() == 1
               ? "Only one attempt will be made, and any writes during it will be lost."
-              : "If Vault writes data during the downtime, up to %d attempts will be made, taking about %s. Any writes during the last attempt will be lost."
+              : "If Vault writes data during the downtime, the CLI starts over to keep that data: up to %d attempts will be made, taking about %s in total. Any writes during the last attempt will be lost."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -34,21 +34,21 @@ final class ScheduleTexts {
     }
     if (schedule.isBusy() && !schedule.canCount()) {
       lines.add(
-          "Warning: Tokens or leases expire soon, which can force a retry and extend the downtime. "
+          "Warning: Tokens or leases expire soon. If one expires during the downtime, the CLI may have to start over, which extends the downtime. "
               + why(schedule));
     }
     if (schedule.meetsRotation()) {
       lines.add(
           "Warning: Static roles rotate so often that a rotation may happen during the downtime. "
               + (schedule.mayLoseWrites()
-                  ? "If it happens during the last attempt, Vault keeps an invalid password until you rotate that role."
-                  : "That attempt is then retried. If all attempts fail, increase rotation_period temporarily."));
+                  ? "If it happens during the last attempt, Vault loses the new password and returns the old, invalid one until you rotate that role."
+                  : "If one does, the CLI retries the recovery. If all attempts fail, temporarily increase the roles' rotation_period."));
     }
     return lines;
   }
 
   static String refusal(PauseSchedule schedule) {
-    return "Tokens or leases expire so often that some would expire during the downtime. %s Nothing was changed. To continue and lose any writes made during the downtime, add --allow-lost-writes."
+    return "Tokens or leases expire so often that some would expire during the downtime. Each expiration writes to storage, and the CLI stops rather than overwrite what could be a client's write. %s Nothing was changed. To continue anyway, and lose any writes made during the downtime, add --allow-lost-writes."
         .formatted(why(schedule));
   }
 
@@ -72,7 +72,7 @@ final class ScheduleTexts {
                   case UNREADABLE ->
                       "it can't read the active node's sys/metrics. Give your token the capability 'read' on that path, and use a listener that serves it.";
                   case NO_PROBE ->
-                      "it can't test the counters in sys/metrics. Give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot.";
+                      "it can't make the test write that checks the counters in sys/metrics. Give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot.";
                   case INCOMPLETE ->
                       "sys/metrics lacks the required counters. In the servers' telemetry stanza, allow vault.route, vault.token, vault.expire and vault.database in prefix_filter.";
                 })

@@ -144,7 +144,8 @@ final class SnapshotSearch implements AutoCloseable {
         || !dialog
             .context()
             .confirms(
-                "Search %s for the most recent one that differs?".formatted(older.describe()))) {
+                "Search %s, comparing each with the current data, for the most recent one that differs?"
+                    .formatted(older.describe()))) {
       return true;
     }
     // The user wants the present state replaced, and still gets the plan and its question.
@@ -158,7 +159,10 @@ final class SnapshotSearch implements AutoCloseable {
       return !different.isEmpty();
     });
     if (different.isEmpty()) {
-      dialog.context().print("All searched snapshots match the cluster. Nothing was changed.");
+      dialog
+          .context()
+          .print(
+              "All searched snapshots match the cluster at the requested paths. Nothing was changed.");
     }
     return different.stream().allMatch(Outcome::complete);
   }

@@ -50,7 +50,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
       "  vault-snapshot undo 2026-11-22T13:40Z --path identity/"
     },
     description =
-        "Reverts what 'diff FROM TO' shows, with the original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
+        "Reverts the changes that 'diff FROM TO' shows. Deleted items are recreated with their original IDs. Added items are kept. Shows a plan and asks before writing. Requires VAULT_ADDR, an administrator's token, and the current unseal keys. See docs/recover/undo.md.")
 public final class UndoCommand implements Callable<Integer> {
   private static final List<String> SELECTING =
       List.of("--path", "--paths", "--exclude", "--old-credentials", "--exact");
@@ -64,7 +64,7 @@ public final class UndoCommand implements Callable<Integer> {
       converter = RelativeTime.class,
       arity = "0..1",
       description =
-          "Start at this UTC time, age (2h), label, key or file, from before the incident. Omit it to pick from a list.")
+          "Revert to this point before the incident: a UTC time, an age (2h), or a snapshot's label, S3 key or file. Omit it to pick from a list.")
   private String from = "";
 
   @Parameters(
@@ -72,7 +72,8 @@ public final class UndoCommand implements Callable<Integer> {
       paramLabel = "TO",
       converter = RelativeTime.class,
       arity = "0..1",
-      description = "End at this time or snapshot, from after the incident (default: now).")
+      description =
+          "Revert changes made up to this time or snapshot, just after the incident (default: now).")
   private Optional<String> to = Optional.empty();
 
   @Option(
@@ -85,7 +86,7 @@ public final class UndoCommand implements Callable<Integer> {
   @Option(
       names = "--paths",
       paramLabel = "FILE",
-      description = "Revert only the lines of 'diff' in this file.")
+      description = "Revert only the paths in this file, such as saved output of 'diff'.")
   private Optional<Path> pathFile = Optional.empty();
 
   @Option(

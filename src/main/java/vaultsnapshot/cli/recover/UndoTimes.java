@@ -71,13 +71,13 @@ record UndoTimes(
     String asked =
         TimeConverter.timeOfDay(typedFrom)
             .map(start -> "You asked for %s to %s.".formatted(start, end.asked()))
-            .orElse("You asked for the time up to %s.".formatted(end.asked()));
+            .orElse("You asked to revert changes up to %s.".formatted(end.asked()));
     return end.next()
         .map(next ->
             "%s The nearest snapshots are from %s and %s. Every change between them would be reverted, including intended ones."
                 .formatted(asked, firstTime, next.time()))
         .orElse(
-            "%s There is no later snapshot yet. If the running cluster is used instead, every change since %s would be reverted, including work done after the incident."
+            "%s There is no later snapshot yet. If the cluster's current data is used as the end point, every change since %s would be reverted, including work done after the incident."
                 .formatted(asked, firstTime));
   }
 

@@ -45,12 +45,10 @@ final class ClientTexts {
                 + " return an outdated password:",
             consequences.rotations().due()),
         texts.list(
-            "Issue new secret IDs to the clients of these roles. Their current ones may be used"
-                + " up or missing from the snapshot:",
+            "Issue new secret IDs to the clients of these roles. Their current secret IDs may be used up or missing from the snapshot:",
             List.copyOf(consequences.secretIds().needed())),
         texts.list(
-            "Create new tokens for the clients that got theirs from these paths. The old tokens"
-                + " are no longer valid, and these clients can't log in to replace them:",
+            "Create new tokens for the clients that got theirs from these paths. The old tokens are no longer valid, and they were created directly instead of by a login, so the clients may have no way to get new ones:",
             createdTokens),
         consequences.mayUnsealOthers() && (!createdTokens.isEmpty() || !consequences.isCompared())
             ? "If another Vault uses this cluster for transit auto-unseal, check that its seal"

@@ -56,9 +56,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         + row(
             "Passwords",
             list(
-                "These will revert to older passwords or keys. If the external system"
-                    + " expects the current ones, Vault will fail to authenticate to it, or will"
-                    + " return an outdated password:",
+                "In Vault, these items will revert to older passwords or keys. If the external system expects the current ones, Vault will fail to authenticate to it, or will return an outdated password:",
                 rotations.passwords()),
             list(
                 "These static roles are due for rotation, so Vault will rotate their"
@@ -74,16 +72,12 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
                     ? "These tokens and leases are in use, but they or their parent token"
                         + " will be restored as expired. Vault will revoke them immediately and"
                         + " delete their database and cloud users:"
-                    : "These tokens and leases will be restored as expired, even if clients"
-                        + " renewed them after the snapshot. Vault will revoke them immediately"
-                        + " and delete their database and cloud users:",
+                    : "These tokens and leases will be restored as expired, even if clients renewed them after the snapshot. Vault will revoke them immediately and delete the database and cloud users created for them:",
                 consequences.leases().expiring()))
         + row(
             "Forgotten",
             leases(
-                "These leases aren't in the snapshot, so Vault will never delete their"
-                    + " database and cloud users. Revoke them with 'lease revoke' before you"
-                    + " restore:",
+                "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke' before you restore:",
                 forgotten(false)),
             leases("These tokens aren't in the snapshot and will stop working:", forgotten(true)))
         + row("", hint());
@@ -133,7 +127,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     return hasBackup
         ? "After the restore, you will get commands that recover the current keys and"
             + " passwords from the pre-restore backup."
-        : "None. With --no-backup, the current keys and passwords will be permanently lost.";
+        : "Not possible. With --no-backup, the current keys and passwords will be permanently lost.";
   }
 
   private String revoked() {

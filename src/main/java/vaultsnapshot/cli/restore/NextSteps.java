@@ -24,14 +24,12 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
   private static final String NEW_SPARE_KEY =
-      "Create a new spare key after this cluster's first backup, because the one you used"
-          + " can't decrypt its new snapshots:\n  "
+      "Create a new spare key after this cluster's first backup, because the spare key that decrypted this snapshot can't decrypt the cluster's future snapshots:\n  "
           + CommandContext.program()
           + " spare-key";
 
   private static final String POSSIBLE_PAUSE =
-      "If clients get HTTP 429 errors, the snapshot was taken while 'recover' had paused"
-          + " client requests. To resume them, run:\n  "
+      "If clients get HTTP 429 errors, the snapshot was taken while 'recover' had paused client requests. The restore brought back the rate limit quotas that block them. To reset those quotas, run:\n  "
           + CommandContext.program()
           + " end-pause";
 

@@ -87,8 +87,7 @@ final class OptionalDecryption implements AutoCloseable {
     }
     if (seal.hasEnteredKeys()) {
       context.print(
-          "Enter the keys to see how the restore affects your databases, encrypted data"
-              + " and clients. To skip these checks, press Enter.");
+          "Enter the keys that decrypt the snapshot to see how the restore affects your databases, encrypted data and clients. To skip these checks, press Enter.");
     }
     return checks.attempt(() -> unseal(sealed.get()));
   }

@@ -91,7 +91,8 @@ public record PresentData(CommandContext context, Optional<StorageSettings> fold
             ManualBackup.take(context, NewestSnapshot.BEFORE_RESTORE, ManualBackup.Output.NOTHING);
         return folder.get().location(receipt.object().key());
       } catch (BackupException failure) {
-        context.note(failure.getMessage() + " Storing the data in a local file instead.");
+        context.note(
+            failure.getMessage() + " Storing the pre-restore backup in a local file instead.");
       }
     }
     Path file = createFile(context);

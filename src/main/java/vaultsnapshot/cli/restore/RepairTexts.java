@@ -35,8 +35,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     return "Once all nodes are running, recover the newer keys and passwords from the"
         + " pre-restore backup. Your encrypted data and external systems depend on them:\n"
         + recover(rotations.pathsToRecover(), REPLACE)
-        + "This also recovers the settings of these items. After an attack, review the plan"
-        + " carefully before you confirm.\n";
+        + "This also recovers the pre-restore settings of these items. After an attack, those may include the attacker's changes, so review the plan carefully before you confirm.\n";
   }
 
   /** Only OpenBao has namespaces. Each needs its parent. */
@@ -75,8 +74,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
         + paths.stream()
             .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
             .collect(Collectors.joining())
-        + "If you need only the newer key, replace --to and its path with --overwrite"
-        + " --old-credentials. This deletes the restored key versions.\n";
+        + "If you need only the newer key, replace --to and its path with --overwrite --old-credentials. This deletes the restored key versions, so data that only they can decrypt becomes unreadable.\n";
   }
 
   private String recover(List<String> paths, String options) {

@@ -108,8 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Confirm without a prompt. HOST must match the cluster's host name. CLUSTER_NAME"
-              + " is also accepted if the snapshot was taken from this cluster.")
+          "Confirm without a prompt. HOST must match the cluster's host name. The value of the CLUSTER_NAME setting is also accepted if the snapshot was taken from this cluster.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(names = "--dry-run", description = "Show the plan without changing anything.")
@@ -117,7 +116,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--decrypt",
-      description = "Read the unseal keys to check the restore's impact, even with --confirm.")
+      description =
+          "Decrypt the snapshot to check the restore's impact, which --confirm otherwise skips. Reads the unseal keys from standard input.")
   private boolean decrypt;
 
   @Option(

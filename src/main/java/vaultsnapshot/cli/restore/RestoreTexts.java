@@ -138,9 +138,7 @@ public final class RestoreTexts {
     String advice =
         broken.isEmpty()
             ? ""
-            : "The cluster rejects all tokens with these policies. Fix the policies and"
-                + " write them again. To read them, run 'vault-snapshot open' with the product"
-                + " and version that took the snapshot.";
+            : "The server can't parse these policies, so it rejects all tokens that have them. Fix the policies and write them again. To read them, run 'vault-snapshot open' with the Vault or OpenBao version that took the snapshot.";
     return row("Broken", broken, folding)
         + row("", advice)
         + (check.complete()
@@ -151,7 +149,8 @@ public final class RestoreTexts {
 
   private static String kind(RestorePlan plan) {
     return switch (plan.oldCluster()) {
-      case RUNS -> "A copy, because the source cluster is still running.";
+      case RUNS ->
+          "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
       case IS_GONE ->
           plan.comparison().source() == ClusterComparison.Source.TARGET
               ? ""
@@ -197,8 +196,7 @@ public final class RestoreTexts {
   private static String lostUnseen(TargetCluster target) {
     return (target.contents().hasNoEngines()
             ? ""
-            : "Leases that aren't in the snapshot. Revoke them before you restore, or Vault"
-                + " will never delete their database and cloud users.\n")
+            : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
         + "Tokens and secret IDs that were revoked after the snapshot will be valid again.";
   }
 
@@ -213,8 +211,7 @@ public final class RestoreTexts {
             ? "Who regains access. Any access that was revoked, deleted or restricted since"
                 + " the snapshot will be restored.\n"
             : "")
-        + "Whether keys or passwords were rotated since the snapshot. If so, Vault won't be"
-        + " able to decrypt newer ciphertexts or log in to its databases."
+        + "Whether keys or passwords were rotated since the snapshot. If so, the restore reverts Vault to the old ones, and Vault won't be able to decrypt newer ciphertexts or log in to its databases."
         + (hasPresentData && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
@@ -264,10 +261,7 @@ public final class RestoreTexts {
    */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
-        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and"
-            + " static roles. It will delete the leases' database and cloud users, and rotate"
-            + " the roles' passwords.\nIf the source cluster is still running, add --copy."
-            + " Otherwise, add --move."
+        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and static roles. It will delete the leases' database and cloud users as the leases expire, and rotate the roles' passwords, even if the source cluster's clients still use them.\nIf the source cluster is still running, add --copy. Otherwise, add --move."
         : "";
   }
 
@@ -309,8 +303,7 @@ public final class RestoreTexts {
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
-          ? "If the source cluster's nodes are still running, stop them first. Otherwise,"
-              + " this cluster's standbys will contact them and then leave this cluster."
+          ? "If the source cluster's nodes are still running, stop them first. Otherwise, this cluster's standbys will contact them, be told that they are not members, and then leave this cluster."
           : "";
     }
     return comparison.target().plugins().isKnown()
@@ -384,7 +377,7 @@ public final class RestoreTexts {
           case TARGET ->
               copy
                   ? "The snapshot has the same nodes as this cluster."
-                  : "The cluster's keys, seal or product may have changed since the snapshot, for example in a rekey or a restore.";
+                  : "The cluster's keys, seal or product (Vault or OpenBao) may have changed since the snapshot, for example in a rekey or a restore.";
         };
     return why
         + " The snapshot will be rewritten so that this cluster keeps its current seal and"

@@ -18,7 +18,8 @@ public final class StageTexts {
   public static String stage(Stage stage) {
     return switch (stage) {
       case PAUSING ->
-          "Pausing client requests (downtime starts now). If this command is killed, run: " + END;
+          "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
+              + END;
       case REPEATING ->
           "Data may have changed even though client requests were paused. Taking another snapshot so that no write is lost.";
       case SENDING -> "Restoring. Don't interrupt this.";
@@ -28,8 +29,7 @@ public final class StageTexts {
           "Client requests can't be resumed until a node is active. Waiting for up to 5"
               + " minutes.";
       case ENDING_PAUSE_FIRST ->
-          "Client requests are still paused. Trying to resume them first. If that"
-              + " fails, run: "
+          "Client requests are still paused. Trying to resume them before this command exits. If that fails, run: "
               + END;
     };
   }
@@ -59,8 +59,7 @@ public final class StageTexts {
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "The pause of client requests has ended, but the original rates of these rate limit quotas"
-          + " were lost. The quotas have no effect until you set their rates again:"
+      return "The pause of client requests has ended. These rate limit quotas were changed to block requests, and their original rates were lost. The quotas have no effect until you set their rates again:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());
@@ -69,8 +68,7 @@ public final class StageTexts {
       case NOT_PAUSED -> "Client requests were not paused.";
       case PAUSE_ENDED -> "The pause of client requests has ended.";
       case MAY_BE_PAUSED ->
-          "Client requests may still be paused. When a node is active, log in as an"
-              + " administrator and run: "
+          "Client requests may still be paused, which means that Vault rejects them. When a node is active, log in as an administrator and run: "
               + END;
     };
   }

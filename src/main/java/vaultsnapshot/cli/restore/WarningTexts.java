@@ -29,9 +29,7 @@ public final class WarningTexts {
       case TargetWarning.UntestedSnapshot(ServerVersion snapshot) ->
           untested("The snapshot comes from", snapshot);
       case TargetWarning.LargeMountTable(int bytes, Optional<Long> limit) ->
-          ("The mount table is %,d bytes, and Vault limits a storage entry to %s. If Vault"
-                  + " can't write the table, either no node will become active or you won't be able"
-                  + " to add mounts.")
+          "Vault stores its list of mounts in one storage entry. The mount table is %,d bytes, and Vault limits a storage entry to %s. If Vault can't write the table, either no node will become active or you won't be able to add mounts."
               .formatted(bytes, limit.map("%,d"::formatted).orElse("1 MiB by default"));
       case TargetWarning.OldKeyVersion(String keyId, String _) ->
           ("This snapshot needs an old version of the seal's key (%s). If that version is"
@@ -55,7 +53,7 @@ public final class WarningTexts {
   private static String advice(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot _ ->
-          "Upgrade the cluster first. To roll back an upgrade, use a snapshot from before it.";
+          "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
       case TargetWarning.UntestedServer _, TargetWarning.UntestedSnapshot _ ->
           "Check for a newer release of vault-snapshot, or test first: copy this cluster"
               + " into a test cluster with 'restore --copy', and run this command there"

@@ -167,8 +167,7 @@ To see how it has changed, run:
       found = describe(overview, true);
       if (overview.clusters().isEmpty()) {
         found +=
-            "\nIf the cluster's snapshots were deleted, 'list' will then show which ones"
-                + " can be undeleted.";
+            "\nIf the cluster's snapshots were deleted, set CLUSTER_NAME and run 'list' to see which ones can be undeleted.";
       }
     } catch (BucketException failure) {
       // Credentials can be limited to one folder.
@@ -264,10 +263,7 @@ To see how it has changed, run:
         "Unknown snapshot '" + text + "'",
         Files.isDirectory(Path.of(text))
             ? "it is a directory. Specify a snapshot file"
-            : "it is neither a file nor a snapshot's name, label, key or S3 URI. Specify"
-                + " 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z,"
-                + " or a key from 'vault-snapshot list'. For a snapshot from another tool, use"
-                + " the full s3:// URI.");
+            : "it is neither a file nor a snapshot's name, label, S3 key or S3 URI. Specify 'newest', an age such as 2h, a UTC date or time such as 2026-11-22T14:00Z, or a key from 'vault-snapshot list'. For a snapshot from another tool, use the full s3:// URI.");
   }
 
   @Override

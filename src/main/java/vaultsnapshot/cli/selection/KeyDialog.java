@@ -58,12 +58,9 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
       case UnsealNotice.HasTwoKeys _ ->
-          "The snapshot's checksums and its data are sealed with different keys. Unless"
-              + " the cluster has used both keys, the snapshot has been tampered with.";
+          "The snapshot's checksums and its data are sealed with different keys. This can happen after a change of the cluster's seal key. Unless the cluster has used both keys, the snapshot has been tampered with, so don't use it.";
       case UnsealNotice.NotChecked(Seal seal) ->
-          ("The snapshot can't be checked for tampering, because the key of its '%s' seal"
-                  + " isn't available. If the cluster never used that seal and key, the snapshot has"
-                  + " been tampered with.")
+          "The snapshot can't be checked for tampering, because the key of its '%s' seal isn't available. Check that your cluster once used that seal and key. If it never did, the snapshot has been tampered with."
               .formatted(Printable.line((seal.type() + " " + seal.keyId()).strip()));
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
           "The snapshot from %s requires different keys.".formatted(takenAt);
@@ -74,16 +71,13 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          ("Using a spare key for the snapshot %s. Without KMS, the snapshot can't be"
-                  + " checked for tampering.%s")
+          "Using a spare key for the snapshot %s, so recovery keys decrypt it instead of KMS. Without KMS, the snapshot can't be checked for tampering.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
-          "Decrypted with a spare key, and not checked for tampering." + describeStoring(source);
+          "Decrypted with a spare key, and not checked for tampering, because that check requires KMS."
+              + describeStoring(source);
       case UnsealNotice.RecoveryKeysReplaced(String times) ->
-          ("The cluster's recovery keys may have been replaced. Use the keys that were"
-                  + " valid when a spare key was created: %s. While KMS still works, run"
-                  + " 'vault-snapshot spare-key' to create a spare key for the current recovery"
-                  + " keys.")
+          "The cluster's recovery keys may have been replaced. A spare key only works with the recovery keys that it was created for, so enter those that were valid at one of these times: %s. While KMS still works, run 'vault-snapshot spare-key' to create a spare key for the current recovery keys."
               .formatted(times);
     };
   }
@@ -93,8 +87,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     if (source.storedAt().isEmpty()) {
       return "";
     }
-    return (" It was uploaded to S3 at %s. If that is much later than the backup ran, don't"
-            + " trust the snapshot.")
+    return " It was uploaded to S3 at %s. If that is much later than the time in its name, someone may have replaced it, so don't trust the snapshot."
         .formatted(source.storedAt().get());
   }
 }

@@ -83,8 +83,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           if (terminal) {
             context.note(
                 keys.mayNeedMore()
-                    ? "These recovery keys aren't enough to decrypt the snapshot. Some spare"
-                        + " keys require more key shares."
+                    ? "These recovery keys aren't enough to decrypt the snapshot. Enter another recovery key, because some of the spare keys require more key shares."
                     : message);
           } else if (keys.mayNeedMore()) {
             tried = ". " + withoutPeriod(message);

@@ -22,8 +22,7 @@ public final class SealKeyChange {
       case EarlierKeys.SameKey _ -> Optional.empty();
       case EarlierKeys.NoEarlierSnapshot _ -> {
         context.note(
-            "There is no earlier snapshot to compare the seal key with. Check that the key"
-                + " below is your cluster's.");
+            "There is no earlier snapshot to compare the seal key with. Check that the key below is your cluster's seal key. If it isn't, the snapshot may be forged.");
         yield Optional.empty();
       }
       case EarlierKeys.OtherKey(SnapshotName earlier, Seal other) ->

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.foreign.ForeignFile;
 public final class SnapshotSelector {
   /** The help of the argument. */
   public static final String DESCRIPTION =
-      "Use 'newest', a file, a label, or a key from 'list'. A UTC date or time (2026-11-22T14:00Z) or an age (2h) selects the last snapshot up to then.";
+      "Use 'newest', a file, a label, or an S3 key from 'list'. A UTC date or time (2026-11-22T14:00Z) or an age (2h) selects the last snapshot up to then.";
 
   public static final String NEWEST = "newest";
 
@@ -123,7 +123,7 @@ public final class SnapshotSelector {
     }
     if (matches.size() > 1) {
       context.warn(
-          "%d snapshots have the label '%s'. Using the newest, %s. To use another, pass its key."
+          "%d snapshots have the label '%s'. Using the newest, %s. To use another, pass its S3 key."
               .formatted(matches.size(), label, matches.getFirst().key()));
     }
     return matches.getFirst();

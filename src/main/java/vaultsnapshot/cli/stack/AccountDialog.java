@@ -61,7 +61,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
 
   private void warnAboutAccount(DeployTarget.Mismatch other) {
     context.warn(
-        "Warning: [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
+        "Warning: The SAM environment [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
             .formatted(
                 other.existing().environment(),
                 other.accountId(),

@@ -24,7 +24,7 @@ import vaultsnapshot.stack.StackBackup;
       "  vault-snapshot backup --cluster production --label before-upgrade"
     },
     description =
-        "Waits for the backup to finish. On a new stack, also runs the first backup audit so that the initial alarms clear.")
+        "Waits for the backup to finish. On a new stack, also runs the first backup audit (the daily check of stored snapshots), because some alarms fire until it has run.")
 public final class BackupCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -62,7 +62,8 @@ public final class BackupCommand implements Callable<Integer> {
 
   /** The exit code stays 0, or a script would repeat a backup that has succeeded. */
   private void audit(StackBackup backup) {
-    context.note("The stack is new. Running the snapshot age check and the first backup audit.");
+    context.note(
+        "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");
     try {
       List<String> problems = backup.audit();
       problems.forEach(problem -> context.note("The audit found: " + problem));
@@ -72,11 +73,12 @@ public final class BackupCommand implements Callable<Integer> {
       }
     } catch (ExplainedException failure) {
       context.note(
-          "Warning: The backup is stored, but alarms may keep firing until the daily backup audit runs. "
+          "Warning: The backup is stored, but the new stack's first check of its snapshots didn't finish, so alarms may keep firing until the daily backup audit runs. "
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      context.note("Interrupted. The backup is stored, but the backup audit didn't run.");
+      context.note(
+          "Interrupted. The backup is stored, but the backup audit didn't run. The new stack's alarms may keep firing until the daily backup audit checks the stored snapshots.");
     }
   }
 }

@@ -73,7 +73,7 @@ public final class SetupCommand implements Callable<Integer> {
   @Option(
       names = "--role-name",
       paramLabel = "NAME",
-      description = "Name the AppRole and its policy (default: snapshot).")
+      description = "Set the name of the AppRole and its policy (default: snapshot).")
   private String role = "snapshot";
 
   @Option(names = "--dry-run", description = "Show the plan without changing anything.")
@@ -147,15 +147,15 @@ public final class SetupCommand implements Callable<Integer> {
               + String.join(", ", headers.byName().keySet()));
       if (dryRun) {
         context.print(
-            "Without --dry-run, the command asks whether to copy these headers into the AWS secret.");
+            "Without --dry-run, the command asks whether to copy these headers into the Secrets Manager secret.");
         return plan;
       } else if (context.confirms(
-          "Copy these headers into the AWS secret? Answer no if they contain a personal token, because backups stop when it expires.")) {
+          "Copy these headers into the Secrets Manager secret? Answer no if they contain a personal token, because backups stop when that token expires.")) {
         return plan.withHeaders();
       }
     }
     context.note(
-        "Warning: The function won't send your headers. If it also connects through the gateway, add the key 'headers' to its AWS secret. See docs/setup/gateway.md.");
+        "Warning: The function won't send your headers. If it reaches Vault through a gateway that requires them, add the key 'headers' to its Secrets Manager secret. See docs/setup/gateway.md.");
     return plan;
   }
 
@@ -173,7 +173,7 @@ public final class SetupCommand implements Callable<Integer> {
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
           "--cluster-name",
-          "must be 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. It must not look like a token");
+          "must be 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Names that resemble a Vault token (hvs.XXXX) or an unseal key are rejected, to avoid exposing a secret");
     }
     if (!role.matches("(?!root$|default$)[a-z0-9]([a-z0-9_-]{0,62}[a-z0-9])?")) {
       problems.add(
@@ -212,7 +212,7 @@ public final class SetupCommand implements Callable<Integer> {
             case LOGIN_METHOD -> "the auth method approle/";
             case ROLE -> "the AppRole " + role;
             case SECRET ->
-                "the AWS secret "
+                "the Secrets Manager secret "
                     + plan.secretArn()
                         .orElse(
                             plan.stack()
@@ -258,7 +258,7 @@ public final class SetupCommand implements Callable<Integer> {
             case PRIVATE ->
                 plan.hasSubnets()
                     ? ""
-                    : "is private, so the function needs subnets. Run this command again with --subnets and --security-groups.";
+                    : "is private, so the function needs subnets in your VPC to reach it. Run this command again with --subnets and --security-groups.";
             case THIS_MACHINE ->
                 "is this machine, which Lambda can't reach. Correct VaultAddr in " + sam.file + ".";
             case ONLY_IPV6 ->
@@ -274,11 +274,11 @@ public final class SetupCommand implements Callable<Integer> {
         .findFirst()
         .ifPresent(other ->
             context.note(
-                "Warning: %s is also the address of [%s], so two stacks would back up one cluster. Check VAULT_ADDR and --cluster-name."
+                "Warning: %s is also the address of [%s] in your SAM configuration, so two stacks would back up one cluster. Check VAULT_ADDR and --cluster-name."
                     .formatted(other.getKey(), other.getValue())));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
       context.note(
-          "Warning: Your client certificate isn't copied to the AWS secret. If Vault requires one, add client_cert and client_key to the secret.");
+          "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");
     }
   }
 }

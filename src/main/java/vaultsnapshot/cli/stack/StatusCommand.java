@@ -34,7 +34,7 @@ import vaultsnapshot.stack.status.StatusReader;
       "  vault-snapshot status --since 90d --cluster production"
     },
     description =
-        "Read-only, and doesn't need Vault or unseal keys. Exits with code 1 if a cluster's backups are unhealthy or part of its status is unknown. With --since, exits with code 1 if backups have a gap.")
+        "Read-only, and doesn't need Vault or unseal keys. Exits with code 1 if a cluster's backups are unhealthy or part of its status is unknown. With --since, exits with code 1 if backups were overdue, or their metrics are missing, for part of that period.")
 public final class StatusCommand implements Callable<Integer> {
   private final CommandContext context;
 

@@ -16,7 +16,7 @@ public final class EntryLimit {
       throw new ExplainedException(
           String.format(
               Locale.ROOT,
-              "The snapshot has an entry of %,d bytes, but this command reads at most %d MiB. 'verify' shows whether the snapshot is intact, and an ordinary restore into its own cluster has no such limit.",
+              "The snapshot has an entry of %,d bytes, but this command reads at most %d MiB per entry. Run 'verify' to check whether the snapshot is intact. If so, you can still restore it into the cluster that it came from, because an ordinary restore has no such limit.",
               bytes,
               MAX_BYTES >> 20));
     }

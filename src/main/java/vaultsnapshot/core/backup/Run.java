@@ -47,8 +47,9 @@ public final class Run {
     /** S3 may complete a commit although this run no longer waits for the answer. */
     UNCLEAR("The snapshot may be stored. To find out, run: vault-snapshot list."),
     COMMITTED(
-        "The snapshot is stored and complete, but has no receipt (its .json metadata file). The next backup audit will report how to create one."),
-    WITH_RECEIPT("The snapshot and its receipt are stored."),
+        "The snapshot is stored and complete, but has no receipt (its .json metadata file). The next daily backup audit will report how to create that file."),
+    WITH_RECEIPT(
+        "The snapshot and its receipt are stored. The receipt is the snapshot's .json metadata file."),
     /** The existing snapshot was deleted or damaged, or comes from another cluster. */
     UNUSABLE("This run stored nothing."),
     EXISTING("An earlier run had stored the snapshot, so this run stored nothing.");

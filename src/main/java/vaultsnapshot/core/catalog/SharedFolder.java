@@ -38,7 +38,7 @@ public record SharedFolder(SnapshotCatalog catalog) {
     }
     return cameBack.size() > 1
         ? Optional.of(
-            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME, which is the stack's parameter ClusterName. After the fix, this message can take up to %s backups to clear"
+            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME, which is the stack's parameter ClusterName. After the fix, this message can keep appearing for up to %s more backups"
                 .formatted(catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_CHECKED))
         : Optional.empty();
   }

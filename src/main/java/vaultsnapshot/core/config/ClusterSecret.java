@@ -39,7 +39,7 @@ public record ClusterSecret(
     return ignoredKeys.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "Ignoring unknown keys in the AWS secret: %s. To clear this warning, remove them, or store them as tags of the secret."
+            "Ignoring unknown keys in the Secrets Manager secret: %s. To clear this warning, remove them, or store them as tags of the secret."
                 .formatted(Problems.firstOf(ignoredKeys, ", ")));
   }
 

@@ -56,7 +56,7 @@ final class ClusterSecretReader {
     Optional<JsonObject> json = Json.handWritten(text);
     if (json.isEmpty()) {
       problems.add(
-          "The AWS secret",
+          "The Secrets Manager secret",
           "isn't a JSON object, or has a duplicate key. Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
     }
     ClusterSecretReader reader = new ClusterSecretReader(naming, problems);

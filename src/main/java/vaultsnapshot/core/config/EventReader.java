@@ -81,7 +81,8 @@ public final class EventReader {
     Action action = action("backup", "check").equals("check") ? Action.CHECK : Action.BACKUP;
     if (action == Action.CHECK && detail.size() > 1) {
       problems.add(
-          "detail.action", "is \"check\", which allows no other fields in detail. Remove them");
+          "detail.action",
+          "is \"check\", which allows no other fields in detail. Remove the other fields");
     }
     Optional<Instant> time = time(now);
     Optional<String> label = label();

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Converts the label that a user gives a manual snapshot to its form in object names. */
 public final class Labels {
   public static final String ADVICE =
-      "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. It must not look like a token";
+      "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Labels that resemble a Vault token (hvs.XXXX) are rejected, to avoid exposing a secret";
 
   private static final Pattern TOKEN = Pattern.compile("\\b(hv)?[sbr]\\.[\\w-]{24}");
 

@@ -47,7 +47,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   public ClusterSecret read(Instant deadline) throws ExplainedException {
     Problems problems = new Problems();
     ClusterSecret secret = ClusterSecret.read(text(fetch(deadline)), "'%s'"::formatted, problems);
-    problems.throwIfAny("The AWS secret " + secretId);
+    problems.throwIfAny("The Secrets Manager secret " + secretId);
     return secret;
   }
 
@@ -55,7 +55,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     Duration remaining = Duration.between(Instant.now(), deadline);
     if (!remaining.isPositive()) {
       throw new ExplainedException(
-          "The AWS secret %s wasn't read, because the run timed out. The log shows how long each stage took."
+          "The Secrets Manager secret %s wasn't read, because the run timed out. The log shows how long each stage took."
               .formatted(secretId));
     }
     try {
@@ -83,7 +83,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
 
   private ExplainedException failure(String reason, Exception cause) {
     return new ExplainedException(
-        "The AWS secret " + secretId + " couldn't be read: " + reason + ".", cause);
+        "The Secrets Manager secret " + secretId + " couldn't be read: " + reason + ".", cause);
   }
 
   private static String advice(AwsAnswer answer) {
@@ -93,7 +93,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
       return ". Correct CREDENTIALS_SECRET. For a secret in another account or Region, use the full ARN";
     } else if (answer.code().startsWith("AccessDenied")
         || answer.code().startsWith("DecryptionFailure")) {
-      return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key, and that CredentialsSecretArn ends with the secret's six random characters";
+      return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key, and that CredentialsSecretArn ends with the six random characters that Secrets Manager appends to the secret's name";
     }
     return "";
   }

@@ -194,7 +194,7 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
           failure);
     }
     throw new BucketException(
-        "%s: the object is larger than the maximum of %s bytes. Check what wrote it"
+        "%s: the object is larger than the maximum of %s bytes. Check whether another program wrote it"
             .formatted(settings.location(key), maxBytes));
   }
 

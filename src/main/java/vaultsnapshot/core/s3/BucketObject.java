@@ -103,7 +103,7 @@ public record BucketObject(
                   .formatted(storageClass));
       case ARCHIVED ->
           Optional.of(
-              "It is archived in the storage class %s. Restoring it takes up to 12 hours. To begin, run: %s"
+              "It is archived in the storage class %s. S3 must restore the object before it can be read, which takes up to 12 hours. To begin, run: %s"
                   .formatted(storageClass, restoreCommand(settings)));
     };
   }

@@ -63,7 +63,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "The unfinished upload no longer exists. Check what else aborts uploads in this bucket";
       case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
           operation == S3Operation.GET
-              ? "The object was replaced after it was checked. Find out what else writes to this prefix, then retry"
+              ? "The object was replaced in S3 while this run was using it. Find out what else writes to this prefix, then retry"
               : "Another run or program was writing to the same key. Check what else writes to this prefix";
       case "InternalError", "ServiceUnavailable", "SlowDown", "HTTP 500", "HTTP 503" ->
           "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard";
@@ -105,7 +105,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             : "Allow " + permission + " in " + policy(denial.group("lacking"));
     if (explicit && action.equals("s3:PutObject")) {
       return hint
-          + ". If the policy requires an encryption header, set EncryptionKey to the required key so that the function sends the header";
+          + ". If the policy requires an encryption header, set EncryptionKey (a stack parameter) to the required KMS key so that the function sends the header";
     }
     return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, use StringLikeIfExists there, because this request has no prefix"

@@ -11,7 +11,7 @@ public final class UnclearCommitException extends BucketException {
 
   UnclearCommitException(BucketException commit, BucketException lookup) {
     super(
-        "%s. It is unclear whether the snapshot was stored, because checking it failed too: %s"
+        "%s. It is unclear whether the snapshot was stored, because looking it up in S3 failed too: %s"
             .formatted(commit.getMessage(), lookup.getMessage()),
         true,
         commit);

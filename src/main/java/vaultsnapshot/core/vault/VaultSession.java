@@ -211,7 +211,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     try {
       TokenStatus status = tokenStatus();
       if (status.isLimited() || !status.expires()) {
-        return new RevocationResult.NotNeeded("The token comes from the AWS secret.");
+        return new RevocationResult.NotNeeded("The token comes from the Secrets Manager secret.");
       }
     } catch (VaultException unknown) {
       // The token's policy may allow only the renewal.
@@ -219,7 +219,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     try {
       send(VaultOperation.RENEW).requireSuccess();
       return new RevocationResult.NotNeeded(
-          "The token comes from the AWS secret. Each run renews it.");
+          "The token comes from the Secrets Manager secret. Each run renews it.");
     } catch (VaultException failure) {
       return new RevocationResult.NotRenewed(failure.getMessage());
     }
@@ -247,7 +247,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       return new RevocationResult.Revoked();
     } catch (VaultException failure) {
       return token.kind() == VaultToken.Kind.LIMITED && !failure.canRetry()
-          ? new RevocationResult.NotNeeded("Vault revokes the token after its last request.")
+          ? new RevocationResult.NotNeeded(
+              "Vault revokes the token automatically when it reaches its use limit.")
           : new RevocationResult.Failed(failure.getMessage());
     }
   }

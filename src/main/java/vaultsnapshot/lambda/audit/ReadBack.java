@@ -31,7 +31,7 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 final class ReadBack {
   /** The defect of a snapshot that can't be read in the time of a whole audit. */
   static final String TOO_SLOW =
-      "The backup audit can't verify snapshots of this size within Lambda's 15-minute limit. Verify them on another machine: vault-snapshot verify";
+      "The backup audit can't verify snapshots of this size within Lambda's 15-minute limit. Verify them with the CLI instead: vault-snapshot verify";
 
   private static final Duration INTERVAL = Duration.ofDays(30);
 
@@ -156,7 +156,7 @@ final class ReadBack {
     List<String> defects = finding.problems();
     if (!defects.isEmpty()) {
       return Optional.of(
-          "%s or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an older version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
+          "%s or isn't the one that was stored: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
               .formatted(
                   LastAudit.DAMAGED,
                   String.join("; ", defects),

@@ -81,7 +81,7 @@ record RetentionCheck(
   private static String describe(Loss loss) {
     List<String> keys = loss.keys();
     if (keys.isEmpty()) {
-      return "Everything under the cluster's S3 prefix was deleted before %s, including the records of which snapshots existed.%s"
+      return "Everything under the cluster's S3 prefix was deleted before %s, including the files that track which snapshots existed.%s"
           .formatted(loss.noticedAt(), BRING_BACK);
     }
     return "Snapshots were deleted before their retention period expired: %s%s%s"
@@ -182,7 +182,7 @@ record RetentionCheck(
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
       problems.add(
           stay.name().key(),
-          "The snapshot should have expired, but has no tag 'retention'. The next backup should add the tag. If it doesn't, the snapshot function's log says why.");
+          "The snapshot should have expired, but has no tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If it doesn't, the snapshot function's log says why.");
     }
     return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
   }

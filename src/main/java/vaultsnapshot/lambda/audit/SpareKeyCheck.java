@@ -84,7 +84,7 @@ final class SpareKeyCheck {
     if (bucket.tags(key).containsKey(Tier.TAG)) {
       problems.add(
           key,
-          "The spare key has the tag '%s', so S3 will delete it. Run: aws s3api delete-object-tagging --bucket %s --key %s"
+          "The spare key has the tag '%s', so S3 will delete it. To keep it, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
               .formatted(Tier.TAG, bucket.settings().bucket(), shellKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
@@ -103,12 +103,12 @@ final class SpareKeyCheck {
     known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
     problems.add(
         spare.key(),
-        "The spare key is gone, so the snapshots that it covered may be unreadable if the KMS key is lost. The backup audit reports this for %d days. %s"
+        "The spare key is gone, so the snapshots that it could decrypt may be unreadable if Vault's auto-unseal KMS key is lost. The backup audit reports this for %d days. %s"
             .formatted(REPORT_LOSS.toDays(), bringBack(spare.key())));
   }
 
   private String bringBack(String key) {
-    return "%s, and look for the earlier version: aws s3api list-object-versions --bucket %s --prefix %s"
+    return "%s, and look for an earlier S3 version of this spare key: aws s3api list-object-versions --bucket %s --prefix %s"
         .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
   }
 
@@ -130,7 +130,7 @@ final class SpareKeyCheck {
     if (sameRootKey.isEmpty()) {
       problems.add(
           folder.prefix(),
-          "The spare keys may no longer open the newest snapshot, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s. Keep the older spare keys for the older snapshots."
+          "The spare keys may no longer decrypt the newest snapshot, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s. Keep the older spare keys for the older snapshots."
               .formatted(RUN));
     } else if (sameRootKey.stream()
         .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {

@@ -87,7 +87,7 @@ public record BucketCheck(Bucket bucket) {
     if (!dangerous.isEmpty()) {
       return new Assessment(
           FAILED,
-          "The lifecycle rules %s delete the newest snapshots too, or move them to Glacier, where a restore must wait for hours. Restrict these rules to objects with the tag '%s', or to a prefix that contains no snapshots."
+          "The lifecycle rules %s delete even the newest snapshots, or move them to Glacier, where a restore must wait for hours. Restrict these rules to objects with the tag '%s', or to a prefix that contains no snapshots."
               .formatted(dangerous, Tier.TAG));
     }
     List<String> differences = differences(rules);
@@ -131,7 +131,7 @@ public record BucketCheck(Bucket bucket) {
         .filter(kept -> kept < NONCURRENT_DAYS)
         .ifPresent(kept ->
             differences.add(
-                "NoncurrentDays is %d, so deleted snapshots aren't recoverable for the full %d days"
+                "NoncurrentDays is %d, so deleted snapshots aren't recoverable for the expected %d days"
                     .formatted(kept, NONCURRENT_DAYS)));
     rules.stream()
         .filter(

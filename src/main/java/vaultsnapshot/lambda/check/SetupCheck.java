@@ -90,7 +90,10 @@ public final class SetupCheck {
         check(
             "secret",
             () -> dependencies.secrets().read(run.deadline()),
-            found -> "The AWS secret is valid. Its auth method is " + found.login().method() + ".");
+            found ->
+                "The Secrets Manager secret is valid. Its auth method is "
+                    + found.login().method()
+                    + ".");
     if (secret.isPresent()) {
       secret.get().warning().ifPresent(warning -> add("secret: keys", WARNING, warning));
       try (VaultClient vault = dependencies.connect(secret.get(), run.deadline())) {
@@ -161,7 +164,7 @@ public final class SetupCheck {
           add(
               "revocation",
               WARNING,
-              "The token in the AWS secret couldn't be renewed, so backups stop when it expires. "
+              "The token in the Secrets Manager secret couldn't be renewed, so backups stop when it expires. "
                   + notRenewed.reason());
       case RevocationResult.Failed failed -> add("revocation", FAILED, failed.reason());
     }
@@ -234,7 +237,7 @@ public final class SetupCheck {
     long usable = Files.getFileStore(dependencies.temporaryDirectory()).getUsableSpace();
     if (newest.isPresent() && newest.get().sizeBytes() > usable) {
       throw new ExplainedException(
-          "%s has %s bytes free, but the newest snapshot has %s. Set the parameter Staging to stream."
+          "%s has %s bytes free, but the newest snapshot needs %s bytes. Set the parameter Staging to stream, which uses no temporary file."
               .formatted(dependencies.temporaryDirectory(), usable, newest.get().sizeBytes()));
     }
     return usable;
@@ -259,7 +262,7 @@ public final class SetupCheck {
         throw denied;
       }
       throw new ExplainedException(
-          "%s The permission for snapshots couldn't be checked. The token's policy in the root namespace must also contain: %s"
+          "%s The token's permission to take snapshots couldn't be checked. The token's policy in the root namespace must also contain: %s"
               .formatted(Failures.sentence(denied), SNAPSHOT_POLICY),
           denied);
     }
@@ -281,7 +284,7 @@ public final class SetupCheck {
 
   private static String describe(VaultToken.Kind token) {
     return switch (token) {
-      case GIVEN -> "The AWS secret contains a token, so no login is needed.";
+      case GIVEN -> "The Secrets Manager secret contains a token, so no login is needed.";
       case SERVICE, LIMITED -> "Vault accepted the login and issued a service token.";
       case BATCH -> "Vault accepted the login and issued a batch token.";
     };

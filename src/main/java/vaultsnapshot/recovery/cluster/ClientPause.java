@@ -131,9 +131,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          ("Client requests are still paused by a 'recover' or 'undo' that %s started at"
-                  + " %s. Nothing was changed. If that command is no longer running, run:"
-                  + " vault-snapshot end-pause")
+          "Client requests are still paused by a 'recover' or 'undo' that %s started at %s. Until the pause ends, Vault rejects them. Nothing was changed. If that command is no longer running, run: vault-snapshot end-pause"
               .formatted(pause.get().by(), pause.get().since()));
     }
   }
@@ -149,17 +147,14 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // The restore notices its end by a mark in the cubbyhole.
     if (Json.text(token, "type").equals(Optional.of("batch"))) {
       throw new ExplainedException(
-          "Your token is a batch token, so it has no cubbyhole, which is required to pause"
-              + " client requests. Use a service token: log in with a role or user whose"
-              + " token_type is 'service'.");
+          "Your token is a batch token, so it has no cubbyhole, which this command needs to detect when Vault has finished restoring. Use a service token: log in with a role or user whose token_type is 'service'.");
     }
     TokenStatus status = TokenStatus.read(token);
     if (status.isLimited()
         || (status.expires()
             && Json.wholeNumber(token, "ttl").orElse(0L) < MIN_TOKEN_LIFE.toSeconds())) {
       throw new ExplainedException(
-          ("Your token could expire while client requests are paused. Use a token with at"
-                  + " least %d minutes of TTL left and no use limit.")
+          "Your token could expire while this command is blocking client requests, which would leave them blocked. Use a token with at least %d minutes of TTL left and no use limit."
               .formatted(MIN_TOKEN_LIFE.toMinutes()));
     }
     require(cluster, "update", "sys/storage/raft/snapshot");
@@ -195,8 +190,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
     if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
-          ("Client requests can't be paused, because Vault didn't store the exempt paths in"
-                  + " %s. Vault 1.5 ignores that setting. Upgrade Vault.")
+          "Client requests can't be paused, because Vault didn't store the exempt paths in %s. Without them, the rate limit that blocks clients would block this command too. Vault 1.5 ignores rate_limit_exempt_paths. Upgrade Vault."
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {

@@ -130,8 +130,7 @@ public record TargetCluster(
     }
     if (!contents.complete()) {
       throw notNew(
-          "may be in use: your token can't list its policies to confirm that it is new."
-              + " Use the root token that 'vault operator init' printed");
+          "may be in use: your token can't list its policies to confirm that the cluster is new. Use the root token that 'vault operator init' printed");
     }
     if (!contents.isEmpty()) {
       throw notNew(

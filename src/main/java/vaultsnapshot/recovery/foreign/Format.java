@@ -69,8 +69,7 @@ enum Format {
       "Salted__",
       "data encrypted with 'openssl enc'",
       Kind.ENCRYPTED,
-      "To decrypt it, add -d to the command that encrypted it. Use the same cipher and"
-          + " options, such as -a, -pbkdf2, -iter and -md."),
+      "To decrypt it, run 'openssl enc -d' with the same cipher and options that encrypted it, such as -a, -pbkdf2, -iter and -md."),
   CMS(
       "-----BEGIN (CMS|PKCS7)|MIME-Version:.*pkcs7-mime|0.{1,5}\\x06\\x09\\*\\x86H\\x86\\xf7\\r\\x01\\x07\\x03",
       "data encrypted with 'openssl smime' or 'openssl cms'",

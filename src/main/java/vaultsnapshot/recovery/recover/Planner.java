@@ -173,7 +173,7 @@ public final class Planner {
             .allMatch(
                 route -> engineOf(route).isPresent() && !(route instanceof Route.WholeEngine))) {
       throw new ExplainedException(
-          "--whole needs the path of a secrets engine or auth method, such as secret/. To recover single items, omit it.");
+          "--whole needs the path of a secrets engine or auth method, such as secret/. To recover single items, omit --whole.");
     }
     return routes;
   }
@@ -280,7 +280,7 @@ public final class Planner {
     if (unused.isPresent()) {
       throw new InvalidInputException(
           "--exclude",
-          "%s isn't in this snapshot. Check the spelling. To exclude everything under a path, add a slash"
+          "%s isn't in this snapshot. Check the spelling. To exclude everything under a path, add a slash at its end"
               .formatted(Printable.line(request.show(unused.get()))));
     }
   }

@@ -93,7 +93,7 @@ public final class Recovery {
       return result();
     } catch (InterruptedException | ClosedByInterruptException interrupted) {
       throw new InterruptedException(
-          "Interrupted after writing %d of %d. Run the same command again to write the rest."
+          "Interrupted after writing %d of %d items. Run the same command again to write the rest."
               .formatted(recovered.size(), plan.writes().size()));
     }
   }
@@ -154,7 +154,8 @@ public final class Recovery {
               ? "it is missing"
               : Printable.line(
                   left.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", ")));
-      throw new ExplainedException("Vault accepted the write, but the item still differs: " + rest);
+      throw new ExplainedException(
+          "Vault accepted the write, but the item still differs from the snapshot: " + rest);
     }
     recovered.add(path);
     // An item with a new ID now looks as if somebody had created it again.

@@ -166,12 +166,12 @@ final class Router {
     requireOldPath(wanted);
     if (engine.mount().isPermanent()) {
       throw new ExplainedException(
-          "Only 'restore' can replace all of %s. To recover its items, omit --whole."
+          "Only 'restore' can replace all of %s, because it is a built-in mount. To recover its items, omit --whole."
               .formatted(engine.mount().path()));
     }
     if (request.selection().excludes(engine.fullPath())) {
       throw new ExplainedException(
-          "%s is both requested and excluded. You can only exclude items inside it."
+          "%s is both requested and excluded. Remove that --exclude, or exclude only items inside the mount."
               .formatted(Printable.line(request.show(engine.fullPath()))));
     }
     return absentIfEmpty(engine).orElse(new Route.WholeEngine(engine));
@@ -188,7 +188,7 @@ final class Router {
   private void requireOldPath(WantedPath wanted) throws ExplainedException {
     if (wanted.isCopy()) {
       throw new ExplainedException(
-          "%s can only be recovered at its original path, and has no versions. Omit --to and --secret-version."
+          "%s can only be recovered at its original path, and has no versions to choose from. Omit --to and --secret-version."
               .formatted(Printable.line(request.show(wanted.path()))));
     }
   }

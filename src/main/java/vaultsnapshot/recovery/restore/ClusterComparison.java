@@ -135,8 +135,7 @@ public record ClusterComparison(
     if (source() == Source.TARGET && id.equals(Optional.of(target.node().clusterId()))) {
       throw new InvalidInputException(
           "--copy",
-          ("the snapshot was taken from %s itself. Set VAULT_ADDR to the cluster that"
-                  + " should receive the copy, or to a new cluster. The cluster was not changed.")
+          "the snapshot was taken from %s itself. A copy must go to a different cluster, so set VAULT_ADDR to that cluster's address. The cluster was not changed."
               .formatted(target.address()));
     }
   }

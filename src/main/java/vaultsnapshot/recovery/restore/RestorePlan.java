@@ -93,7 +93,7 @@ public record RestorePlan(
         .filter(all -> !all.isEmpty())
         .map(all ->
             AuditDevices.NEEDED
-                + " (assuming that the snapshot has the cluster's current devices): "
+                + " (assuming that the snapshot has the same audit devices as the cluster has now): "
                 + all.keySet().stream()
                     .map(path -> AuditDevices.describe(Json.objectOrEmpty(all, path)))
                     .collect(Collectors.joining(", ")));

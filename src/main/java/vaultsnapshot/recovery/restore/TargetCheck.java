@@ -83,7 +83,7 @@ public final class TargetCheck {
       return Optional.of(new TargetWarning.NewerSnapshot(snapshot, target.version()));
     }
     throw new ExplainedException(
-        "The snapshot comes from %s, and the cluster runs %s. Upgrade the cluster first."
+        "The snapshot comes from %s, and the cluster runs %s, which is older. Upgrade the cluster first."
             .formatted(snapshot, target.version()));
   }
 
@@ -158,7 +158,7 @@ public final class TargetCheck {
     // A new cluster can get another key afterwards.
     if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
       throw new ExplainedException(
-          "The seal doesn't decrypt the snapshot's root key, so the cluster would stay sealed after a restart. The cluster was not changed. "
+          "The cluster's seal doesn't decrypt the snapshot's root key, so the cluster would stay sealed after a restart. The cluster was not changed. "
               + refusal.get());
     }
     return Optional.of(new TargetWarning.OldKeyVersion(old.keyId(), refusal.get()));

@@ -39,9 +39,7 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The snapshot comes from another cluster, or from a period that an earlier restore"
-          + " rolled back. Use another snapshot, or restore this one in full with"
-          + " 'vault-snapshot restore'.";
+      "The cluster's keys don't decrypt this snapshot. The snapshot comes from another cluster, or from a period that an earlier restore rolled back. Use another snapshot, or restore this one in full with 'vault-snapshot restore'.";
 
   /**
    * These open the other entries, or describe the cluster. The list of locked users in {@code
@@ -103,7 +101,7 @@ public final class SealedSnapshot {
           bytes += reader.entry().length + OVERHEAD_BYTES;
           if (bytes > MAX_CORE_MIB << 20) {
             throw new ExplainedException(
-                "The snapshot can't be read, because its entries in core/ exceed %d MiB."
+                "The snapshot can't be read, because its entries in core/ exceed %d MiB, the CLI's limit. Use another snapshot."
                     .formatted(MAX_CORE_MIB));
           }
           entries.put(key, reader.value());

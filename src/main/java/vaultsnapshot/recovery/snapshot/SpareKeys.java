@@ -108,9 +108,7 @@ public final class SpareKeys {
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
         ? "These recovery keys decrypt a spare key, but not the one for this snapshot. Enter"
             + " the recovery keys that were valid at %s."
-        : "These recovery keys are correct, but their spare key holds a different root key"
-            + " than the snapshot uses. If KMS still works, run 'vault-snapshot spare-key'."
-            + " Otherwise, use a snapshot from around the time a spare key was created: %s.";
+        : "These recovery keys are correct, but their spare key holds a different root key than the snapshot uses. If KMS still works, run 'vault-snapshot spare-key' to create a new spare key. Otherwise, use a snapshot from around the time a spare key was created: %s.";
   }
 
   private boolean hasRootKeyOfSnapshot(SpareKey spare) {

@@ -71,7 +71,7 @@ public final class Accident {
     if (to.takenAt().isBefore(from.takenAt())) {
       throw new InvalidInputException(
           "Arguments",
-          "FROM is the later snapshot. Specify the snapshot from before the incident first");
+          "FROM is the later snapshot, but must be the earlier one. Specify the snapshot from before the incident first");
     }
     this.endsNow = endsNow;
     this.older = new Engines(from);
@@ -105,7 +105,7 @@ public final class Accident {
   private void requireSameCluster(OpenSnapshot other) throws IOException {
     if (!older.snapshot().clusterId().equals(other.clusterId())) {
       throw new ExplainedException(
-          "A snapshot comes from another cluster than the one at VAULT_ADDR. 'undo' works only in the snapshots' own cluster.");
+          "At least one of the snapshots comes from another cluster. 'undo' works only in the snapshots' own cluster. Check VAULT_ADDR and the snapshots you specified.");
     }
   }
 

@@ -29,6 +29,8 @@ public final class Obstacles {
   private Obstacles() {}
 
   /**
+   * Returns the blockers.
+   *
    * @param isReplaced whether the run changes the item at a complete path
    */
   public static List<Skip> find(

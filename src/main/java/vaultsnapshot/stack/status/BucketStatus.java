@@ -127,7 +127,7 @@ final class BucketStatus {
       return Health.bad(
           NONE_YET,
           Severity.WARNING,
-          "No backup audit has finished yet. It runs once a day. To start it now on a new stack, run: "
+          "No backup audit has finished yet. The audit checks the snapshots in S3 once a day. To start it now on a new stack, run: "
               + backupCommand());
     }
     long count = Math.round(last.get().value());
@@ -137,7 +137,7 @@ final class BucketStatus {
         count == 0
             ? List.of()
             : List.of(
-                "The backup audit found problems. Read the newest WARN lines in the stack's log group."));
+                "The backup audit found problems during its daily check of the S3 bucket. Read the newest WARN lines in the stack's log group."));
   }
 
   private Health describeAudit(Instant time, long count, List<String> messages) {
@@ -148,7 +148,7 @@ final class BucketStatus {
       problems.add(
           new Problem(
               Severity.WARNING,
-              "No backup audit has finished for %d hours. Read the audit function's latest entries in the stack's log group."
+              "No backup audit has finished for %d hours, although it should check the snapshots in S3 daily. Read the audit function's latest entries in the stack's log group."
                   .formatted(MAX_AUDIT_AGE.toHours())));
     }
     for (int i = 0; i < messages.size(); i++) {

@@ -60,7 +60,7 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
           : Health.bad(
               "never",
               Severity.WARNING,
-              "RestoreTestDays is set, but no restore test was recorded. Schedule one as described in docs/operate/restore-test.md.");
+              "RestoreTestDays is set, but no restore test was recorded in CloudWatch. Schedule one as described in docs/operate/restore-test.md.");
     }
     Instant time = last.get().time();
     if (last.get().value() != 0) {

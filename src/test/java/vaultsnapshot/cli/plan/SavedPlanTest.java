@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -34,19 +33,18 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.FullPath;
 
 final class SavedPlanTest {
-  private static final Function<PlannedChange, String> MACS = change -> "mac " + change.state();
 
   @TempDir private Path directory;
 
   private Path save(Plan plan) throws IOException {
     Path file = directory.resolve("plan.json");
-    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), MACS);
+    SavedPlan.write(file, report(Operation.UNDO, plan), Json.of(), SavedPlanTest::mac);
     return file;
   }
 
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws IOException {
     return new SavedPlanCheck(SavedPlan.read(save(saved), Operation.UNDO))
-        .findOutdated(fresh, fresh, _ -> true, MACS).stream()
+        .findOutdated(fresh, fresh, _ -> true, SavedPlanTest::mac).stream()
             .map(skip -> skip.reasons().getFirst().code())
             .toList();
   }
@@ -150,10 +148,14 @@ final class SavedPlanTest {
               + text.substring(value.end()));
       try {
         new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO))
-            .findOutdated(incident(0).plan(), incident(0).plan(), _ -> true, MACS);
+            .findOutdated(incident(0).plan(), incident(0).plan(), _ -> true, SavedPlanTest::mac);
       } catch (InvalidInputException explained) {
         assertThat(explained).hasMessageContaining("Nothing was changed");
       }
     }
+  }
+
+  private static String mac(PlannedChange change) {
+    return "mac " + change.state();
   }
 }

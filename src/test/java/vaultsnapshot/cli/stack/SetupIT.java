@@ -190,7 +190,10 @@ final class SetupIT {
     String state = state();
     assertThat(setUp(List.of(), "--dry-run")).as(cli.err()).isZero();
     assertThat(cli.out())
-        .contains("create  the policy snapshot", "create  the AWS secret", CommandContext.DRY_RUN);
+        .contains(
+            "create  the policy snapshot",
+            "create  the Secrets Manager secret",
+            CommandContext.DRY_RUN);
     assertThat(state()).isEqualTo(state);
   }
 

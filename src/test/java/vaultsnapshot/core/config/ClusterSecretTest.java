@@ -122,7 +122,7 @@ final class ClusterSecretTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "canary | The AWS secret isn't a JSON object",
+        "canary | The Secrets Manager secret isn't a JSON object",
         "{'role_id':'canary','token':{}} | token must be a string",
         "{'token':'','secret_id':'canary'} | secret_id isn't used by the aws auth method",
         "{'token':'t','role':'canary'} | role isn't used by the token auth method",

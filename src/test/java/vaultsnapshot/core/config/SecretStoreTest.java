@@ -91,7 +91,7 @@ final class SecretStoreTest {
     answer(200, "{\"SecretString\":\"{\\\"tokn\\\":\\\"canary\\\"}\"}");
     assertThatThrownBy(this::read)
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageStartingWith("The AWS secret vault/production")
+        .hasMessageStartingWith("The Secrets Manager secret vault/production")
         .hasMessageContaining("tokn")
         .hasMessageNotContaining("canary");
   }
@@ -110,7 +110,8 @@ final class SecretStoreTest {
     answer(400, "{\"__type\":\"" + code + "\",\"message\":\"" + message + "\"}");
     assertThatThrownBy(this::read)
         .is(PERMANENT)
-        .hasMessageStartingWith("The AWS secret vault/production couldn't be read: " + code)
+        .hasMessageStartingWith(
+            "The Secrets Manager secret vault/production couldn't be read: " + code)
         .hasMessageContaining(advice);
   }
 

@@ -123,7 +123,7 @@ final class ResumingObjectReaderTest {
       bucket.put(KEY, "another".getBytes(StandardCharsets.UTF_8), Map.of());
       assertThatThrownBy(() -> object.readAllBytes())
           .is(PERMANENT)
-          .hasMessageContaining("The object was replaced after it was checked");
+          .hasMessageContaining("The object was replaced in S3 while this run was using it");
     }
   }
 
@@ -133,7 +133,7 @@ final class ResumingObjectReaderTest {
     bucket.put(KEY, "another".getBytes(StandardCharsets.UTF_8), Map.of());
     assertThatThrownBy(() -> bucket.catalog().open(version))
         .is(PERMANENT)
-        .hasMessageContaining("The object was replaced after it was checked");
+        .hasMessageContaining("The object was replaced in S3 while this run was using it");
   }
 
   @Test

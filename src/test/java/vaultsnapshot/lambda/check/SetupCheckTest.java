@@ -69,7 +69,7 @@ final class SetupCheckTest {
             "bucket: lifecycle",
             "bucket: policy");
     assertThat(finding(checks, "secret"))
-        .isEqualTo("The AWS secret is valid. Its auth method is approle.");
+        .isEqualTo("The Secrets Manager secret is valid. Its auth method is approle.");
     assertThat(finding(checks, "active node"))
         .isEqualTo(vault.address() + ", version 1.21.4, storage raft, seal shamir");
     assertThat(finding(checks, "login")).contains("accepted");
@@ -96,7 +96,7 @@ final class SetupCheckTest {
     grantForSnapshots("root");
     SetupReport checks = check();
     assertThat(checks.passed()).isTrue();
-    assertThat(finding(checks, "revocation")).contains("comes from the AWS secret");
+    assertThat(finding(checks, "revocation")).contains("comes from the Secrets Manager secret");
     assertThat(backup.revocations()).isZero();
   }
 

@@ -28,7 +28,7 @@ public record NodeStatusReader(RequestSender sender) {
     String storage = seal.storageType().orElse("raft");
     if (!storage.equals("raft")) {
       throw new VaultException(
-          "%sthe cluster's storage is '%s', but only Raft storage has snapshots. Back up the storage itself"
+          "%sthe cluster's storage is '%s', but only Raft storage has snapshots. Back up that storage backend with its own tools"
               .formatted(VaultOperation.SEAL_STATUS.at(address), storage));
     }
     String clusterId =

@@ -26,7 +26,7 @@ import vaultsnapshot.core.errors.Failures;
 /** Turns connection errors into exceptions that say what to change. */
 public final class ConnectionErrorMapper {
   private static final String CLIENT_CERTIFICATE =
-      "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the AWS secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
+      "If the listener requires a client certificate, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
   private ConnectionErrorMapper() {}
 
@@ -88,7 +88,7 @@ public final class ConnectionErrorMapper {
           case SocketException _ -> CLIENT_CERTIFICATE;
           case CertificateExpiredException _ -> "The server's certificate has expired. Renew it";
           case CertificateNotYetValidException _ ->
-              "The server's certificate isn't valid yet. Check the clocks, or renew it";
+              "The server's certificate isn't valid yet. Check the clocks of this machine and of the CA. If the certificate's start date is wrong, reissue it";
           // The JDK has no special exception for a wrong name. Its messages begin with "No ".
           case CertificateException _ when message.startsWith("No ") ->
               wrongName(settings, address);
@@ -98,7 +98,7 @@ public final class ConnectionErrorMapper {
           case GeneralSecurityException _ when !settings.caCertificates().isEmpty() ->
               "No CA in ca_cert signed the certificate that the server sent. Add the intermediate certificate to ca_cert, or the right root certificate (command line: VAULT_CACERT)";
           case GeneralSecurityException _ ->
-              "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the AWS secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
+              "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
           default -> "Check that the port uses TLS. " + CLIENT_CERTIFICATE;
         };
     String text = hint.isEmpty() ? message : message + ". " + hint;
@@ -112,7 +112,7 @@ public final class ConnectionErrorMapper {
     return (settings.addresses().contains(address)
             ? "In VAULT_ADDR, use a name from the certificate"
             : "This address is the api_addr of a node. Correct api_addr, or add the address to the certificate")
-        + ". Or set tls_server_name in the AWS secret (command line: VAULT_TLS_SERVER_NAME)";
+        + ". Or set tls_server_name in the Secrets Manager secret (command line: VAULT_TLS_SERVER_NAME)";
   }
 
   /**

@@ -81,7 +81,7 @@ public record RequestSender(
       throw failure.unanswered()
           ? new UnclearChangeException(
               failure,
-              "The change may have been made despite the error. Check the node's log and the Raft configuration before you repeat it")
+              "The change may have been made despite the error. Check the node's log and 'vault-snapshot raft peers' before you repeat it")
           : failure;
     }
   }

@@ -14,7 +14,7 @@ public final class VaultErrorHints {
 
   /** What to change if another server answers in Vault's place. */
   static final String GATEWAY =
-      "If a gateway in front of Vault requires authentication, set or renew its headers in VAULT_HEADERS (for the function, 'headers' in the AWS secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway forwards this request";
+      "If a gateway in front of Vault requires authentication, set or renew its headers in VAULT_HEADERS (for the function, 'headers' in the Secrets Manager secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway forwards this request";
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
@@ -40,10 +40,10 @@ public final class VaultErrorHints {
           new Hint("not supported", NOT_RAFT),
           new Hint(
               "unavailable in namespaces",
-              "A proxy adds an X-Vault-Namespace header. Remove it there: snapshots exist only in the root namespace"),
+              "A proxy adds an X-Vault-Namespace header. Remove the header in the proxy's configuration, because snapshots exist only in the root namespace"),
           new Hint(
               "refused JSON input due to high complexity",
-              "OpenBao limits each request, by default to 1000 names and values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes. If that isn't enough, set VAULT_ADDR to the active node"),
+              "OpenBao limits each request, by default to 1000 JSON keys and string values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes. If that isn't enough, set VAULT_ADDR to the active node"),
           new Hint(
               " exceeds allowed ",
               "The request exceeds one of Vault's JSON limits. Increase the matching listener setting, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
@@ -53,7 +53,7 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. With a static seal, each key needs its own ID, so give a new cluster its own current_key_id. If the snapshot's key is lost or differs from the cluster's, follow docs/outage/cluster-lost.md"),
+              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. With a static seal, each key needs its own ID, so give a new cluster its own current_key_id. If the seal key that encrypted the snapshot is lost or differs from the cluster's, follow docs/outage/cluster-lost.md"),
           new Hint(
               "snapshot-force",
               "The cluster rejected the snapshot because it was taken with different unseal keys. Initialize a new cluster to restore it into, as described in docs/outage/cluster-lost.md"),
@@ -91,12 +91,14 @@ public final class VaultErrorHints {
               .formatted(operation.policy());
       case 404 ->
           "Snapshots require Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required). Check VAULT_ADDR";
-      case 413 -> "Increase the maximum size of a request in the server or load balancer";
+      case 413 ->
+          "Increase the maximum size of a request in Vault's listener (max_request_size) or in the load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If 'vault-snapshot recover' paused client requests and is no longer running, run 'vault-snapshot end-pause'";
+          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. 'vault-snapshot recover' can also use quotas to block client requests temporarily. If it exited without unblocking them, run 'vault-snapshot end-pause'";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
-      case 503 -> "The node has no leader or is overloaded. Check sys/health of every node";
+      case 503 ->
+          "The cluster has no leader, or this node can't reach the leader or is overloaded. Check sys/health of every node";
       default -> "";
     };
   }

@@ -67,7 +67,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     }
     String check =
         attempt.check()
-            + ". If the auth method is mounted at a custom path, set mount in the AWS secret";
+            + ". If the auth method is mounted at a custom path, set 'mount' to that path in the Secrets Manager secret";
     boolean canBeLocked =
         login instanceof Login.AppRole
             || login instanceof Login.Userpass
@@ -121,8 +121,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                       Json.of("role_id", roleId, "secret_id", secretId.map(Secret::value)),
                       secretId.stream().toArray(Secret[]::new)),
               secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
-                  ? "secret_id in the AWS secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
-                  : "role_id and secret_id in the AWS secret. The secret_id may be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
+                  ? "secret_id in the Secrets Manager secret. It looks like a wrapping token. Run 'vault unwrap' with it, and store the secret_id that this prints"
+                  : "role_id and secret_id in the Secrets Manager secret. The secret_id may be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
           password(mount, user, password);
       case Login.Ldap(String mount, String user, Secret password) ->
@@ -134,12 +134,12 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       case Login.Jwt(String mount, Optional<String> role, Secret jwt) ->
           new Attempt(
               request(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
-              "the token's expiry, audience and subject against the role");
+              "that the JWT hasn't expired, and that its audience and subject match the Vault role");
       case Login.Aws aws -> {
         JsonObject body = awsSigner.apply(aws);
         yield new Attempt(
             request(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
-            "that the role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the AWS secret matches the auth mount's iam_server_id_header_value. "
+            "that the Vault role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the Secrets Manager secret matches the auth mount's iam_server_id_header_value. "
                 + checkRegion(aws));
       }
     };
@@ -148,23 +148,26 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String checkRegion(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
-            "Vault must use the STS endpoint of sts_region in the AWS secret. This command sets the endpoint for every client of the auth mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+            "Vault must use the STS endpoint of the region set as sts_region in the Secrets Manager secret. The following command changes the endpoint for every client of the auth mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
-        .orElse("In the China and GovCloud Regions, sts_region is required");
+        .orElse(
+            "In the China and GovCloud Regions, sts_region is required in the Secrets Manager secret");
   }
 
   private Attempt password(String mount, String user, Secret password) throws VaultException {
     return new Attempt(
         request(mount, user).withBody(Json.of("password", password.value()), password),
-        "username and password in the AWS secret. After five wrong passwords Vault locks the user for some time");
+        "username and password in the Secrets Manager secret. After five wrong passwords Vault locks the user for some time");
   }
 
   private VaultRequest request(String mount, String user) throws VaultException {
     for (String part : (mount + "/" + user).split("/", -1)) {
       if (List.of(".", "..").contains(part)) {
         throw new VaultException(
-            "In the AWS secret, the mount or user name contains '" + part + "'. Correct it");
+            "In the Secrets Manager secret, 'mount' or 'username' contains the invalid path segment '"
+                + part
+                + "'. Correct it");
       }
     }
     String path =

@@ -13,7 +13,7 @@ import vaultsnapshot.core.text.Json;
  */
 public record TokenStatus(long uses, boolean expires, boolean periodic) {
   private static final String ADVICE =
-      "Store a periodic token. You can create it with: vault token create -orphan -period=768h -policy=snapshot";
+      "Store a periodic token there instead. You can create one with: vault token create -orphan -period=768h -policy=snapshot";
 
   public static TokenStatus read(JsonObject data) {
     return new TokenStatus(
@@ -35,10 +35,12 @@ public record TokenStatus(long uses, boolean expires, boolean periodic) {
   public Optional<String> problem() {
     if (isLimited()) {
       return Optional.of(
-          "The token in the AWS secret has a limited number of uses left. " + ADVICE);
+          "The token in the Secrets Manager secret has a limited number of uses left. " + ADVICE);
     }
     return expires && !periodic
-        ? Optional.of("The token in the AWS secret will expire, which will stop backups. " + ADVICE)
+        ? Optional.of(
+            "The token in the Secrets Manager secret will expire, which will stop backups. "
+                + ADVICE)
         : Optional.empty();
   }
 }

@@ -271,7 +271,7 @@ public final class OnlinePlanner {
           && kind == ApiKind.SYSTEM
           && nameOf(path).matches("(mounts|auth)/.+")) {
         throw new ExplainedException(
-            "To recover this mount, use its own path: "
+            "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
                 + Printable.shellWord(
                     request.show(
                         engine.namespacePrefix()

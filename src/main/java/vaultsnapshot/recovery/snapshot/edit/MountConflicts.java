@@ -42,7 +42,7 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
       } else if (other.uuid().equals(added.uuid()) || other.accessor().equals(added.accessor())) {
         obstacles.add(
             Printable.line(
-                "The mount %s wasn't deleted. It was moved to %s."
+                "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use 'vault secrets move' or 'vault auth move'."
                     .formatted(added.mount().path(), other.fullPath())));
       } else if (overlap(other.fullPath(), path)) {
         obstacles.add(beside(other.fullPath(), path));

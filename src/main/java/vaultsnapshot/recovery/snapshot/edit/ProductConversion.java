@@ -200,9 +200,7 @@ final class ProductConversion {
     JsonObject policy = entry.json();
     for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
       report.addRefusedPolicy(
-          ("Rewrite these policies without '%s', or %s will reject tokens that use them. To"
-                  + " read the policies, run 'vault-snapshot open' with the product that took the"
-                  + " snapshot")
+          "Rewrite these policies without '%s', or %s will reject tokens that use these policies. To read the policies, run 'vault-snapshot open' with the product that took the snapshot"
               .formatted(word, target),
           entry.pathIn("policies/acl/"));
     }
@@ -211,7 +209,7 @@ final class ProductConversion {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
       report.addConverted(
-          "These templated policies get %s, so that OpenBao accepts a name with a slash, as Vault does"
+          "These templated policies get %s, so that OpenBao accepts a slash in a template value, as Vault does"
               .formatted(ALLOWS_SLASHES),
           entry.pathIn("policies/acl/"));
     }

@@ -102,8 +102,7 @@ public final class SnapshotMerge {
     for (Engine engine : changes.engines()) {
       if (!MountConflicts.hasNamespaceOf(engine, oldEngines, planned)) {
         throw new ExplainedException(
-            ("The namespace '%s' was deleted after the snapshot was taken, so its mounts"
-                    + " can't be recovered.")
+            "The namespace '%s' was deleted after the snapshot was taken, so its mounts can't be recovered. To read their data, run 'vault-snapshot open'."
                 .formatted(engine.namespace()));
       }
       replaced.addAll(findRemains(planned, engine));
@@ -141,9 +140,7 @@ public final class SnapshotMerge {
     ServerVersion now = ServerVersion.of(present);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
-          ("The snapshot comes from %s, so its storage entries are incompatible with %s."
-                  + " Use a snapshot taken by this server. 'recover' can still write KV secrets,"
-                  + " transit keys, CAs and policies through the API, without downtime.")
+          "The snapshot comes from %s, so its storage entries are incompatible with %s. Use a snapshot from the same product as the cluster, at the same or an older version. 'recover' can still write KV secrets, transit keys, CAs and policies through the API, without downtime."
               .formatted(then, now));
     }
   }

@@ -313,8 +313,7 @@ public record KvSecrets(Namespace namespace) {
   }
 
   private String isFolder(String path) {
-    return ("%s is a path that contains secrets, not a secret. List them with 'kv list'. To"
-            + " recover all of them, end the path with a slash.")
+    return "%s is a path that contains secrets, not a secret itself. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
         .formatted(path);
   }
 }

@@ -54,7 +54,10 @@ final class AwsKms implements KeyService {
     }
     // The key's own Region can be lost. A replica in AWS_REGION has the same ID.
     Optional<String> replica = replicaInUsersRegion(keyArn);
-    String aboutReplica = isMultiRegion(keyArn) ? " Or set AWS_REGION to a replica's Region." : "";
+    String aboutReplica =
+        isMultiRegion(keyArn)
+            ? " Or set AWS_REGION to a replica's Region, if the KMS key has a replica."
+            : "";
     if (replica.isPresent()) {
       try (KmsClient kms = client().build()) {
         return decrypt(kms, replica.get(), wrappedKey, beforeUse);
@@ -103,9 +106,9 @@ final class AwsKms implements KeyService {
   /** Leaves out the key's ARN, which the user has seen before the request. */
   private static String explain(SdkException failure, String keyArn) {
     return switch (failure) {
-      case DisabledException _ -> "The key is disabled. If you can, enable it.";
+      case DisabledException _ -> "The KMS key is disabled. If you can, enable it.";
       case KmsInvalidStateException _ ->
-          "The key is pending deletion, or unavailable. If you can, cancel the deletion and enable it.";
+          "The KMS key is pending deletion, or unavailable. If you can, cancel the deletion and enable it.";
       case NotFoundException _ -> "The key doesn't exist. Check whether it was deleted.";
       case AwsServiceException refused ->
           "%s '%s'. Check that your AWS credentials allow kms:Decrypt on the key."

@@ -47,7 +47,8 @@ public interface SealKeyUnwrapper {
   /** Stands for a seal whose key can't be had. */
   static SealKeyUnwrapper unavailable() {
     return (keyId, wrappedKey) -> {
-      throw new UnavailableKeyException("The key of the snapshot's seal isn't available.");
+      throw new UnavailableKeyException(
+          "The snapshot can't be decrypted, because the key of its seal isn't available.");
     };
   }
 }

@@ -53,9 +53,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return ("This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to key_name from"
-            + " the cluster's seal block. If the snapshot was sealed with another key, list both"
-            + " in any order: KEY1,KEY2.")
+    return "This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot was sealed with a different key than the cluster uses now, list both names in any order: KEY1,KEY2."
         .formatted(PREFIX);
   }
 

@@ -51,7 +51,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
   OpenSnapshot rehearse(SealedSnapshot snapshot) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(snapshot.seal());
     String ifNone =
-        "The snapshot can't be decrypted without KMS. To create a spare key, run 'vault-snapshot spare-key'.";
+        "The snapshot can't be decrypted without KMS, because no spare key was found. A spare key lets you decrypt snapshots with the recovery keys. To create one, run 'vault-snapshot spare-key'.";
     return unseal(snapshot, find(snapshot, ifNone));
   }
 
@@ -70,9 +70,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     if (fitting.isEmpty()) {
       List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
-          ("%s\nNo spare key can be used, because the spare keys were created for a"
-                  + " different KMS key: %s. The snapshot comes from another"
-                  + " cluster or period, or has been tampered with.")
+          "%s\nNo spare key can be used, because the spare keys were created for a different KMS key: %s. The snapshot comes from another cluster, was taken when the cluster used another KMS key, or has been tampered with. Use another snapshot."
               .formatted(failure, Problems.firstOf(kmsKeys, ", ")));
     }
     return fitting;

@@ -80,6 +80,8 @@ public final class UndoPlanner {
   }
 
   /**
+   * Merges and checks the changes, and writes nothing.
+   *
    * @param added the items that the incident has created, and that stay
    */
   public UndoPlan plan(List<FullPath> added) throws IOException, InterruptedException {

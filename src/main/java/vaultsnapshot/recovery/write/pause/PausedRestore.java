@@ -229,7 +229,7 @@ public final class PausedRestore {
       }
     }
     throw new ExplainedException(
-        "The cluster kept writing even though client requests were paused, and continuing would have lost these writes. Try again at a quieter time, or add --allow-lost-writes.");
+        "The cluster kept writing to storage even though client requests were blocked. The recovery was canceled, because it would have discarded these writes. Try again at a quieter time, or add --allow-lost-writes.");
   }
 
   /** Writes the backup and the merged snapshot. */
@@ -258,7 +258,7 @@ public final class PausedRestore {
       throw known;
     } catch (IOException refused) {
       throw new ExplainedException(
-          "The backup %s can't be written: %s. Run the command in another directory."
+          "The backup file %s can't be written: %s. Run the command in another directory."
               .formatted(backup, Failures.message(refused)),
           refused);
     }

@@ -95,7 +95,7 @@ public final class RestoredMount {
   }
 
   private static String unchecked(Mount mount, VaultException failure) {
-    return "%s couldn't be checked: %s. Test the mount yourself. With OpenBao, restart the standbys first."
+    return "%s couldn't be checked: %s. Test the mount yourself by sending it a request. With OpenBao, restart the standbys first."
         .formatted(mount.path(), failure.getMessage());
   }
 
@@ -108,7 +108,7 @@ public final class RestoredMount {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
-          "The static role %s of %s may show an old password, because it couldn't be rotated: %s. When its connection works, run: vault write -force %s"
+          "The static role %s of %s may show an old password, because it couldn't be rotated: %s. Once Vault can connect to the database or directory server, run: vault write -force %s"
               .formatted(role, engine, failure.getMessage(), api.arguments(path)));
     }
   }
@@ -121,7 +121,8 @@ public final class RestoredMount {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
-          "The CRLs of %s couldn't be built: %s".formatted(engine, failure.getMessage()));
+          "The CRLs of %s couldn't be built. Fix the following error, then read the mount's crl/rotate endpoint to rebuild them: %s"
+              .formatted(engine, failure.getMessage()));
     }
   }
 
@@ -143,7 +144,7 @@ public final class RestoredMount {
     } catch (VaultException failure) {
       String path = engine + "config/" + name;
       return Optional.of(
-          "%s can't connect: %s. If its password has changed since the snapshot, set the current password: vault write %s password=-"
+          "%s can't connect: %s. If the database password has changed since the snapshot, give Vault the current password: vault write %s password=-"
               .formatted(path, failure.getMessage(), api.arguments(path)));
     }
   }

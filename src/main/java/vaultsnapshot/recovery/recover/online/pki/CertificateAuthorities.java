@@ -34,7 +34,8 @@ import vaultsnapshot.recovery.write.compare.LiveComparison;
  * its certificate identifies it.
  */
 final class CertificateAuthorities {
-  static final String CA_MISSING = "Its CA is missing. Recover that first.";
+  static final String CA_MISSING =
+      "Its CA is missing from the cluster. Recover that CA's issuer first.";
   static final String DEFAULTS = "config/issuers";
 
   private final Map<String, JsonObject> records;
