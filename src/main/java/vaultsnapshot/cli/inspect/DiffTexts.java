@@ -112,7 +112,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
             Printable.shellWord(typedFrom),
             time.next().map(next -> " " + Printable.shellWord(next.key())).orElse(""),
             scope.path().isEmpty() ? "" : " --path " + Printable.shellWord(scope.path()),
-            context.sharedOptions());
+            (patch ? " --patch" : "") + context.sharedOptions());
   }
 
   void printHistory(List<Interval> intervals, List<String> leftOut) {

@@ -69,12 +69,14 @@ final class ReasonTexts {
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
       case KEPT_CREDENTIALS ->
-          "keeps its current %s, unless you %s"
-              .formatted(
-                  note.unquoted(),
-                  note.isUndo()
-                      ? "add --old-credentials " + note.ownPath()
-                      : "type its path with --overwrite --old-credentials");
+          note.isUndo() && note.note().values().contains("latest_version")
+              ? "was rotated, and keeps its new key versions so that recent data stays readable"
+              : "keeps its current %s, unless you %s"
+                  .formatted(
+                      note.unquoted(),
+                      note.isUndo()
+                          ? "add --old-credentials " + note.ownPath()
+                          : "type its path with --overwrite --old-credentials");
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);

@@ -93,6 +93,12 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     if (report.operation() == PlanReport.Operation.UNDO) {
       return "There is nothing to undo." + reminders();
     }
+    long kept =
+        report.plan().skipped().stream().filter(skip -> skip.category() == Category.KEPT).count();
+    if (kept > 0) {
+      return "Nothing was changed. To revert the %s with other values, add --overwrite."
+          .formatted(Amounts.count(kept, "item"));
+    }
     return "Nothing was changed."
         + (report.plan().skipped().isEmpty() && report.excluded().isEmpty()
             ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. To find out when the data changed, run 'vault-snapshot diff --since 7d'."
@@ -166,7 +172,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
               case CONFLICT -> Amounts.count(count.getValue(), "conflict");
               case NEEDS_REPAIR -> count.getValue() + " to repair manually";
               case ABSENT -> count.getValue() + " not in the snapshot";
-              case FAILED, KEPT, OMITTED, ADDED -> count.getValue() + " that can't be written";
+              case FAILED, KEPT, OMITTED, ADDED -> count.getValue() + " not written";
             })
         .toList();
   }

@@ -75,6 +75,12 @@ record PlanDialog(
       runRecord.planned(report);
       return finish(report, new RunResult(Status.OUT_OF_DATE, List.of(), outdated, List.of()));
     }
+    if (!Set.copyOf(saved.get().excluded())
+        .containsAll(unlisted.stream().map(FullPath::text).toList())) {
+      context()
+          .note(
+              "Differences that aren't in the saved plan are left alone, and listed as excluded.");
+    }
     saved.get().excluded().forEach(path -> unlisted.add(new FullPath(path)));
     return askAndWrite(new PlanReview(this, limited, unlisted));
   }

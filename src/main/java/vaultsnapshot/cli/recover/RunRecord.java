@@ -73,6 +73,11 @@ final class RunRecord implements AutoCloseable {
     result = Optional.of(RunResult.of(Status.UNFINISHED));
   }
 
+  /** Returns whether a plan was approved, and so may have been written. */
+  boolean hasStarted() {
+    return run.has("startedAt");
+  }
+
   /** Saves the document before the pause begins, so that even a killed run leaves its plan. */
   void keepBeside(Path backup) throws ExplainedException {
     file = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));

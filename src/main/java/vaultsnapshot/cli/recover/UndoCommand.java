@@ -151,24 +151,29 @@ public final class UndoCommand implements Callable<Integer> {
     }
   }
 
-  /** Declining a plan returns to the list, so that a wrong guess doesn't need the keys again. */
+  /**
+   * An empty or declined plan returns to the list, so that a wrong guess doesn't need the keys
+   * again.
+   */
   private RunResult pickAndUndo(UndoArguments arguments, PlanDialog dialog)
       throws IOException, InterruptedException {
     dialog.checkCluster();
     IncidentPicker picker = new IncidentPicker(dialog.access());
-    RunResult result = RunResult.of(RunResult.Status.CANCELLED);
-    while (result.status() == RunResult.Status.CANCELLED) {
+    while (true) {
       Optional<IncidentPicker.Range> range = picker.pick();
       if (range.isEmpty()) {
         dialog.context().print("Nothing was changed.");
-        dialog.runRecord().finish(result);
-        break;
+        RunResult cancelled = RunResult.of(RunResult.Status.CANCELLED);
+        dialog.runRecord().finish(cancelled);
+        return cancelled;
       }
       from = range.get().from();
       to = range.get().to();
-      result = undo(arguments, dialog);
+      RunResult result = undo(arguments, dialog);
+      if (planOptions.dryRun() || dialog.runRecord().hasStarted()) {
+        return result;
+      }
     }
-    return result;
   }
 
   private RunResult undo(UndoArguments arguments, PlanDialog dialog)

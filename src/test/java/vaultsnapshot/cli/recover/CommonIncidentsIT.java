@@ -226,7 +226,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
     }
 
     String screen =
-        output(atTerminal(bucket, "undo", keys(), "1", "q", "6", "m", "6", "127.0.0.1"), 0);
+        output(atTerminal(bucket, "undo", keys(), "1", "q", "2", "6", "m", "6", "127.0.0.1"), 0);
 
     assertThat(screen).containsPattern("6 +2025-11-01T00:00:00Z +1 +0 +0 +kv/incident");
     assertThat(state("incident")).isEqualTo("old, version 1");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.CommandLineProcess.Result;
 import vaultsnapshot.cli.JsonPlan;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.SideEffect;
 
 /** What plans show of a real cluster, and what they must never show. */
 @Tag("both-products")
@@ -197,5 +198,19 @@ final class PlanContentIT {
         .contains("transit/keys/data", "kv/db")
         .doesNotContain("secret/db");
     assertThat(undo.flagged("irreversible")).contains("kv/db").doesNotContain("transit/keys/data");
+  }
+
+  @Test
+  void rotatedKeyIsNotCalledRecreated() {
+    String key = "transit/keys/rotated";
+    vault.write(key, "{}");
+    String snapshot = vault.snapshot();
+    vault.write(key + "/rotate", "{}");
+
+    JsonPlan plan =
+        JsonPlan.of(vault.undo(snapshot, "--old-credentials", key, "--dry-run", "--json"), 0);
+
+    assertThat(plan.changes()).containsEntry(key, "replace");
+    assertThat(plan.codes(key)).containsExactly(SideEffect.RENAMES_KEY);
   }
 }

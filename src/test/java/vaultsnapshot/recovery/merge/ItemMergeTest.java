@@ -119,7 +119,7 @@ final class ItemMergeTest {
           item pki urls ocsp=a | item pki urls ocsp=a           | item pki urls ocsp=b       | ''
           ''                   | item pki config/crl expiry=72h | =                          | ''
           ''                   | item pki urls ttl=2            | item pki urls ttl=2 ocsp=c | write pki/config/urls ocsp=c
-          ''                   | item pki urls ocsp=b           | item pki urls ocsp=b crl=c | EDITED_LATER pki/config/urls (ocsp); EDITED_BESIDE pki/config/urls (crl)
+          ''                   | item pki urls ocsp=b           | item pki urls ocsp=b crl=c | EDITED_BESIDE pki/config/urls (crl); EDITED_LATER pki/config/urls (ocsp)
           """)
   void settingsExistWithoutARecord(String from, String to, String now, String result) {
     assertThat(undo(states(from, to, now))).isEqualTo(result);

@@ -49,7 +49,8 @@ final class VersionChecksTest {
     CraftedSnapshot old = CraftedSnapshot.ofVault().without("core/versions/");
 
     assertThatThrownBy(() -> check(old.origin().newestVersion(), "1.8.12", vault("1.15.3")))
-        .hasMessageContaining("the cluster runs Vault 1.8.12. Upgrade the cluster first");
+        .hasMessageContaining(
+            "the cluster runs Vault 1.8.12, which is older. Upgrade the cluster first");
   }
 
   @Test

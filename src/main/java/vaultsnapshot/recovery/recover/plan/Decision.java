@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Problem;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.FullPath;
 import vaultsnapshot.recovery.write.compare.Difference;
@@ -90,6 +91,7 @@ public record Decision(Action action, Difference difference) {
                           difference.remarks(),
                           difference.problems())
                       .flatMap(List::stream)
+                      .filter(note -> !note.is(SideEffect.KEEPS_VERSION))
                       .toList(),
                   difference.fields()));
       case REFUSE ->

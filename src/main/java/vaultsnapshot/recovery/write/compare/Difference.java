@@ -179,7 +179,7 @@ public record Difference(
     if (marks.contains(Mark.DELETES)) {
       return PlannedChange.Action.DELETE;
     }
-    if (has(SideEffect.RECREATED)
+    if ((has(SideEffect.RECREATED) || has(SideEffect.RENAMES_KEY))
         && lost.stream()
             .noneMatch(note ->
                 note.is(Reason.KEPT_CREDENTIALS)

@@ -139,9 +139,13 @@ public final class RecordComparison {
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
 
+    Difference renaming =
+        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)));
+    // A key that was only rotated gives way too, if its old versions are requested.
     difference =
-        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.about(newPath)))
-            .createdAgain();
+        difference.has(SideEffect.RECREATED)
+            ? renaming.createdAgain()
+            : renaming.marked(Difference.Mark.CREATED_AGAIN);
   }
 
   /**
