@@ -132,7 +132,7 @@ public final class ListCommand implements Callable<Integer> {
     for (SnapshotPage.Entry entry : page.entries()) {
       table.row(
           entry.takenAt().toString(),
-          keptUntil(entry).orElse("no expiry set"),
+          keptUntil(entry).orElse("not yet set"),
           Amounts.size(entry.sizeBytes()),
           entry.unverifiedReason().orElse("verified"),
           name.apply(entry));

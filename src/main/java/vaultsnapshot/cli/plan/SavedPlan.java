@@ -10,6 +10,7 @@ import java.time.DateTimeException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.config.TextDecoder;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -66,6 +67,10 @@ public record SavedPlan(
 
   /** A slip of the shell's completion must not overwrite a snapshot or a file of keys. */
   public static void requireWritable(Path file) throws InvalidInputException {
+    if (SecretsInArguments.hasSecret(file.toString())) {
+      throw new InvalidInputException(
+          "Can't save the plan", "the file name looks like a token or a key. Choose another name");
+    }
     Path directory = file.toAbsolutePath().resolveSibling("");
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
       throw new InvalidInputException(

@@ -159,7 +159,7 @@ final class PlanReview {
       String answer =
           context.askForLine(
               host.map(cluster ->
-                      "To apply, type the cluster's host name (%s): "
+                      "To apply this to the cluster, type its host name (%s): "
                           .formatted(cluster.hostNames().getFirst()))
                   .orElse("Apply? [y/N] "),
               "an answer");

@@ -73,7 +73,7 @@ final class OtherServerVersionIT {
 
     assertThat(JsonPlan.of(result, ExitCode.FAILED).skipped(Category.NEEDS_REPAIR))
         .containsExactly("auth/three/");
-    assertThat(result.err()).contains("auth/three/users/THREE is stored");
+    assertThat(result.err()).contains("auth/three/users/THREE was written to Vault's storage");
   }
 
   @Test
@@ -82,7 +82,7 @@ final class OtherServerVersionIT {
     vault.delete("auth/four/users/four");
 
     assertThat(output(vault.undo(older), ExitCode.FAILED))
-        .contains("auth/four/users/FOUR is stored, but", "Not everything is undone");
+        .contains("auth/four/users/FOUR was written to Vault's storage, but", "Not everything is undone");
   }
 
   @Test

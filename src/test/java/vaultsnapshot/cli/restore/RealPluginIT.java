@@ -69,7 +69,7 @@ final class RealPluginIT {
       Result moved = new Operator(to, folder).move(new Operator(from, folder), snapshot);
 
       assertThat(moved.exitCode()).as(moved.out() + moved.err()).isZero();
-      assertThat(moved.out()).contains("the plugin notes v1.0.0").doesNotContain("To do");
+      assertThat(moved.out()).contains("plugin notes v1.0.0").doesNotContain("To do");
       assertThat(to.admin().get("notes/a").data()).isEqualTo(note);
     }
   }

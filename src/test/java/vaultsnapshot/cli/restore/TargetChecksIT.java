@@ -193,7 +193,9 @@ final class TargetChecksIT {
               assertThat(succeed(newerData).out())
                   .containsPattern("data written by Vault 2.*runs the older Vault 1.19.0"));
       case REWRITTEN ->
-          refused(rewritten(oldVault, ofNewVault), "runs Vault 1.19.0. Upgrade the cluster");
+          refused(
+              rewritten(oldVault, ofNewVault),
+              "runs Vault 1.19.0, which is older. Upgrade the cluster");
       case PAUSE ->
           new TestedElsewhere("It needs one cluster with both versions: pauseRefusesNewerData.");
       case OPEN ->

@@ -67,7 +67,8 @@ final class GivenTokenIT {
     assertThat(check.checks())
         .filteredOn(found -> found.result() == SetupReport.Result.WARNING)
         .extracting(SetupReport.Check::finding)
-        .anyMatch(finding -> finding.matches(".*backups stop( when it expires)?\\..*"));
+        .anyMatch(finding ->
+            finding.matches(".*(will stop backups|backups stop( when it expires)?)\\..*"));
   }
 
   @Test
