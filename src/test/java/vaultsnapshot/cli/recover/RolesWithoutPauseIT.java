@@ -128,6 +128,28 @@ final class RolesWithoutPauseIT {
         .contains(WEB);
   }
 
+  /** Token roles are the case to try, because every cluster has their mount. */
+  @Test
+  @Tag("openbao-only")
+  void anotherClusterGetsNoRole() {
+    try (OperatedCluster other = new OperatedCluster(1)) {
+      Result result =
+          vault.run(
+              new TestCommandLine(other.variables()),
+              other.keys(),
+              "recover",
+              CI,
+              "--snapshot",
+              snapshot,
+              "--confirm",
+              "127.0.0.1",
+              "--yes");
+
+      assertThat(output(result, 3)).contains("another cluster");
+      assertThat(other.has(CI)).isFalse();
+    }
+  }
+
   @Test
   void yesDoesNotReplaceTheHostName() {
     output(
