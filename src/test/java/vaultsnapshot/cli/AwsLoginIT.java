@@ -181,7 +181,7 @@ final class AwsLoginIT {
   @Test
   void misspelledProfileOptionIsNamed() throws Exception {
     assertThat(run("", "status --profile tow --region eu-west-1", ""))
-        .contains("'tow' of --profile doesn't exist", "exit 2");
+        .contains("'tow' from --profile doesn't exist", "exit 2");
     assertThat(signatures).isEmpty();
   }
 

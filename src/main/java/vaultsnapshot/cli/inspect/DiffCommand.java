@@ -206,7 +206,7 @@ public final class DiffCommand implements Callable<Integer> {
         try {
           older = read(store, listed, newer.map(Stored::snapshot), unsealer);
         } catch (DamagedArchiveException damaged) {
-          context.note("Left out: %s. %s".formatted(listed.name().key(), damaged.getMessage()));
+          context.note("Skipped %s. %s".formatted(listed.name().key(), damaged.getMessage()));
           leftOut.add(listed.name().key());
           exitCode = ExitCode.DAMAGED;
           continue;

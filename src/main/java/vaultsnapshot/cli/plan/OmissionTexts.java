@@ -34,7 +34,8 @@ final class OmissionTexts {
           "its aliases keep their new IDs; add --exact --overwrite to recover the original IDs";
       case MFA_SECRETS -> "any MFA secrets that it has lost are not recovered";
       case ISSUER_ID ->
-          "gets a new ID, so also recover the roles that use the old ID: " + note.paths();
+          "gets a new ID. To point them to it, also recover the roles that use the old ID: "
+              + note.paths();
       case ISSUER_REPLACED ->
           "a different CA is now named %s, and will sign this role's certificates. To avoid that, rename the new CA and recover the original"
               .formatted(note.values());

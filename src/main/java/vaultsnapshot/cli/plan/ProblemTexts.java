@@ -90,7 +90,8 @@ final class ProblemTexts {
           "A different CA now has its name. Rename that CA, then retry:"
               + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
-          "Its CA is missing. Add %s to the command to recover the CA too.".formatted(note.paths());
+          "The cluster no longer has the CA that this item uses. Add %s to the command to recover the CA too."
+              .formatted(note.paths());
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->

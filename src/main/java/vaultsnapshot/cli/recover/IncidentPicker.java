@@ -88,7 +88,7 @@ final class IncidentPicker {
           count(interval, Change.Kind.ADDED),
           interval.example().map(Printable::shellWord).orElse(""));
     }
-    context.print("Changes between each snapshot and the next (row 1 ends at the current data):");
+    context.print("Changes between each snapshot and the next (row 1: newest snapshot to now):");
     context.printData(table.text());
   }
 

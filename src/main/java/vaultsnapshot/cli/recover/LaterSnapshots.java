@@ -76,7 +76,9 @@ final class LaterSnapshots {
       throws IOException, InterruptedException {
     access
         .context()
-        .note("Searching %s for newer copies of the deleted mounts and keys.".formatted(key));
+        .note(
+            "Searching %s to see whether this later snapshot still has the deleted mounts and transit keys."
+                .formatted(key));
     try (TemporarySnapshot file =
             TemporarySnapshot.copy(access.context(), SnapshotInBucket.select(store, key));
         OpenSnapshot snapshot = access.unsealer().unsealWith(file.read(), keys)) {

@@ -19,7 +19,8 @@ final class PauseOptions {
 
   @Option(
       names = "--allow-lost-writes",
-      description = "Continue even if writes made during the downtime will be lost.")
+      description =
+          "Continue even if some writes can't be blocked during the downtime. Those writes will be lost.")
   private boolean mayLoseWrites;
 
   Optional<String> confirmed() {

@@ -87,7 +87,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     if (source.storedAt().isEmpty()) {
       return "";
     }
-    return " It was uploaded to S3 at %s. If that is much later than the time in its name, someone may have replaced it, so don't trust the snapshot."
+    return " It was uploaded to S3 at %s. If that is much later than the time in its name, someone may have swapped the file, so don't trust the snapshot."
         .formatted(source.storedAt().get());
   }
 }

@@ -138,7 +138,8 @@ public record BucketCheck(Bucket bucket) {
             rule -> rule.removesVersions() && !Tier.isTag(rule.tags().getOrDefault(Tier.TAG, "")))
         .forEach(rule ->
             differences.add(
-                "the rule %s deletes snapshots that you tagged to be kept".formatted(rule.id())));
+                "the lifecycle rule %s deletes snapshots that you tagged to be kept"
+                    .formatted(rule.id())));
     if (!coverAll(rules, LifecycleRule::abortDays)) {
       differences.add(
           "no AbortIncompleteMultipartUpload, so you pay for incomplete uploads from failed runs");

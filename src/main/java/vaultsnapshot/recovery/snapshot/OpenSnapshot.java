@@ -98,7 +98,7 @@ public record OpenSnapshot(
   public byte[] seal(byte[] content) throws IOException {
     if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
       throw new UnavailableKeyException(
-          "This operation requires the KMS key. A spare key can only decrypt snapshots.");
+          "This operation requires the KMS key. A spare key can only decrypt snapshots. If the KMS key is lost, see docs/outage/kms-key-lost.md.");
     }
     return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
   }

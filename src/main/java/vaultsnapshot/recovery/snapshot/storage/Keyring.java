@@ -114,7 +114,9 @@ public final class Keyring implements AutoCloseable {
         value[Integer.BYTES] < VERSION ? new byte[0] : entryKey.getBytes(StandardCharsets.UTF_8);
     return AesGcm.decrypt(key, value, HEADER_BYTES, additionalData)
         .orElseThrow(() ->
-            DamagedArchiveException.unusable(entryKey + " was changed after the cluster wrote it"));
+            DamagedArchiveException.unusable(
+                entryKey
+                    + " failed its integrity check, so it was changed after the cluster wrote it"));
   }
 
   @Override

@@ -79,8 +79,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       return unsealWithSeal(snapshot, owner);
     } catch (UnavailableKeyException onlyForThisSnapshot) {
       throw DamagedArchiveException.unusable(
-          ("the cluster's KMS key is available but doesn't decrypt %s, so the CLI"
-                  + " won't fall back to a spare key")
+          "the cluster's KMS key is available but doesn't decrypt %s, so the snapshot is from another cluster or was tampered with. A spare key is only used if the KMS key is unavailable"
               .formatted(Printable.line(snapshot.location())));
     }
   }
