@@ -82,7 +82,8 @@ final class OtherServerVersionIT {
     vault.delete("auth/four/users/four");
 
     assertThat(output(vault.undo(older), ExitCode.FAILED))
-        .contains("auth/four/users/FOUR was written to Vault's storage, but", "Not everything is undone");
+        .contains(
+            "auth/four/users/FOUR was written to Vault's storage, but", "Not everything is undone");
   }
 
   @Test
