@@ -24,6 +24,10 @@ public final class StageTexts {
           "Data may have changed even though client requests were paused. Taking another snapshot so that no write is lost.";
       case SENDING -> "Restoring. Don't interrupt this.";
       case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
+      case STILL_APPLYING ->
+          "Still waiting for the node. A large snapshot can take several minutes. If the node's log has"
+              + " 'stopping raft active node' with no 'applying snapshot' after it, Vault has deadlocked"
+              + " and needs a restart: see docs/outage/restore-hangs.md";
       case ENDING_PAUSE -> "Resuming client requests.";
       case WAITING_FOR_NODE ->
           "Client requests can't be resumed until a node is active. Waiting for up to 5"

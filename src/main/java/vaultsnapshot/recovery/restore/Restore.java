@@ -29,6 +29,8 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 /** Replaces all data of a cluster with a snapshot. It sends the snapshot once, without retries. */
 public final class Restore {
   /** OpenBao 2.7 needs up to 23 s to apply a small snapshot. */
+  private static final Duration USUAL_DURATION = Duration.ofSeconds(30);
+
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
 
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
@@ -131,11 +133,23 @@ public final class Restore {
       send(archive, sizeBytes, force);
     }
     progress.accept(Stage.APPLYING);
+    awaitCompletion(marked);
+  }
+
+  /**
+   * A deadlocked node looks like a busy one from outside, so only the user can tell, from its log.
+   */
+  private void awaitCompletion(boolean marked) throws IOException, InterruptedException {
     Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
-    if (!polling.until(COMPLETION_TIMEOUT, () -> hasFinished(marked, latestStart))) {
+    Task<Boolean> finished = () -> hasFinished(marked, latestStart);
+    if (polling.until(USUAL_DURATION, finished)) {
+      return;
+    }
+    progress.accept(Stage.STILL_APPLYING);
+    if (!polling.until(COMPLETION_TIMEOUT.minus(USUAL_DURATION), finished)) {
       effect = Effect.UNCLEAR;
       throw new ExplainedException(
-          "The node accepted the snapshot but didn't apply it within %s minutes. Check the node's log."
+          "The node accepted the snapshot but didn't apply it within %s minutes. To find the cause in the node's log, see docs/outage/restore-hangs.md"
               .formatted(COMPLETION_TIMEOUT.toMinutes()));
     }
   }

@@ -8,6 +8,8 @@ public enum Stage {
   SENDING,
   /** The node has accepted the snapshot. */
   APPLYING,
+  /** The node takes unusually long. Either the snapshot is large, or the node hangs. */
+  STILL_APPLYING,
   ENDING_PAUSE,
   /** No node can end the pause now. */
   WAITING_FOR_NODE,

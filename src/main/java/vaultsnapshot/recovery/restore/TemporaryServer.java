@@ -123,6 +123,9 @@ public final class TemporaryServer implements AutoCloseable {
         Json.of("path", folder + "/data", "node_id", "temporary", "performance_multiplier", "1");
     // Vault has one entry for all mounts, and the snapshot's cluster can have had another limit.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
+    // Vault deadlocks if autopilot runs just as a restore begins. A single node doesn't need it.
+    raft.addProperty("autopilot_update_interval", "24h");
+    raft.addProperty("autopilot_reconcile_interval", "24h");
     JsonObject listener =
         Json.of("address", clients, "cluster_address", nodes, "tls_disable", true);
     // By default, servers stop reading a snapshot after 30 s.

@@ -8,10 +8,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -79,11 +81,35 @@ final class RestoreTest {
     assertThat(cluster.time().clock().instant()).isBefore(start.plusSeconds(15));
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, false", "40, true"})
+  void slowNodeIsReportedWhileTheRestoreKeepsWaiting(int seconds, boolean reported)
+      throws Exception {
+    List<Stage> stages = new ArrayList<>();
+    cluster.onRestore(() -> {
+      cluster.stop(0);
+      cluster.after(Duration.ofSeconds(1), () -> cluster.skip(Duration.ofSeconds(seconds - 3)));
+      cluster.after(
+          Duration.ofSeconds(seconds),
+          () -> {
+            cluster.applySnapshot();
+            cluster.elect(2);
+          });
+    });
+    restore = new Restore(cluster.session(), cluster.target(), stages::add, cluster.time());
+
+    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false);
+
+    assertThat(stages.contains(Stage.STILL_APPLYING)).isEqualTo(reported);
+    assertThat(restore.effect()).isEqualTo(Effect.APPLIED);
+  }
+
   @Test
   void silenceEndsAfterTenMinutes() {
     cluster.onRestore(() -> {
       cluster.stop(0);
-      cluster.after(Duration.ofSeconds(3), () -> cluster.skip(Duration.ofMinutes(10)));
+      cluster.after(Duration.ofSeconds(3), () -> cluster.skip(Duration.ofSeconds(30)));
+      cluster.after(Duration.ofSeconds(36), () -> cluster.skip(Duration.ofMinutes(10)));
     });
     assertThatThrownBy(this::run).hasMessageContaining("within 10 minutes");
     assertThat(restore.effect()).isEqualTo(Effect.UNCLEAR);

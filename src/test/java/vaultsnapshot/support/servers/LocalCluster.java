@@ -130,10 +130,14 @@ public final class LocalCluster implements AutoCloseable {
                 raftTiming(count).andThen(changes),
                 keys));
       }
+      nodes.getFirst().configureAutopilot(count > 1, keys);
       ClusterKeys unsealKeys = initialize(nodes.getFirst(), keys.length > 0, withShares);
       LocalCluster cluster = new LocalCluster(product, program, ca, folder, nodes, unsealKeys);
       nodes.stream().skip(1).forEach(node -> cluster.join(node, nodes.getFirst()));
       cluster.awaitVoters(count);
+      if (product == Product.VAULT && count > 1) {
+        cluster.restartWithAutopilot(nodes.getFirst(), false, keys);
+      }
       return cluster;
     } catch (RuntimeException failure) {
       folder.close();
@@ -226,6 +230,9 @@ public final class LocalCluster implements AutoCloseable {
             keys);
     join(node, leader());
     nodes.add(node);
+    if (product == Product.VAULT) {
+      restartWithAutopilot(leader(), true, keys);
+    }
     awaitVoters(nodes.size());
   }
 
@@ -287,6 +294,18 @@ public final class LocalCluster implements AutoCloseable {
     node.api().post("sys/storage/raft/join", body);
     node.unseal(keys);
     node.awaitUnsealed();
+  }
+
+  private void restartWithAutopilot(LocalNode node, boolean runs, String... sealKeys) {
+    node.kill();
+    node.configureAutopilot(runs, sealKeys);
+    startNode(node);
+    Waiting.until("Cluster: all nodes in sys/ha-status", VOTERS_LIMIT, this::listsAllNodes);
+  }
+
+  private boolean listsAllNodes() {
+    BaoAnswer status = admin().call("GET", "sys/ha-status", Optional.empty());
+    return status.isSuccess() && status.data().getAsJsonArray("nodes").size() == nodes.size();
   }
 
   private void awaitVoters(int count) {

@@ -32,6 +32,7 @@ public final class LocalNode {
   private final Map<String, String> variables = new HashMap<>(Map.of("GOGC", "400"));
 
   private Path program;
+  private boolean runsAutopilot;
   private Optional<LocalProcess> process = Optional.empty();
 
   LocalNode(
@@ -70,6 +71,18 @@ public final class LocalNode {
    */
   public void configure(List<URI> leaders, String... keys) {
     clusterFolder.write(id + "/server.json", configuration(leaders, keys));
+  }
+
+  /**
+   * Sets whether Vault's autopilot runs periodically after the next start. It promotes new nodes to
+   * voters, but is idle by default: Vault deadlocks if autopilot runs just as a restore begins.
+   * OpenBao doesn't, so its autopilot always runs.
+   *
+   * @param keys as in {@link #configure}
+   */
+  void configureAutopilot(boolean runs, String... keys) {
+    runsAutopilot = runs;
+    configure(List.of(), keys);
   }
 
   /** Returns the Raft node ID. */
@@ -190,6 +203,10 @@ public final class LocalNode {
     Map<String, Object> raft = new HashMap<>();
     raft.put("path", dataFolder().toString());
     raft.put("node_id", id);
+    if (isVault() && !runsAutopilot) {
+      raft.put("autopilot_update_interval", "24h");
+      raft.put("autopilot_reconcile_interval", "24h");
+    }
     if (!leaders.isEmpty()) {
       raft.put("retry_join", leaders.stream().map(this::joinTo).toList());
     }
