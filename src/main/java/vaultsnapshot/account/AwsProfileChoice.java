@@ -99,7 +99,8 @@ public final class AwsProfileChoice {
       return credentials;
     } catch (SdkException failure) {
       throw new InvalidInputException(
-          "Settings", AwsSettingsError.explain(failure).orElse(Failures.sentence(failure)));
+          "Configuration error",
+          AwsSettingsError.explain(failure).orElse(Failures.sentence(failure)));
     }
   }
 
@@ -158,7 +159,7 @@ public final class AwsProfileChoice {
     Set<String> known = new TreeSet<>(profiles().profiles().keySet());
     if (!known.contains(name)) {
       throw new InvalidInputException(
-          "Settings",
+          "Configuration error",
           Printable.line(
               "The AWS profile '%s' from %s doesn't exist. %s"
                   .formatted(
@@ -175,7 +176,7 @@ public final class AwsProfileChoice {
       return ProfileFile.defaultProfileFile();
     } catch (IllegalArgumentException | IllegalStateException malformed) {
       throw new InvalidInputException(
-          "Settings",
+          "Configuration error",
           "~/.aws/config or ~/.aws/credentials can't be read: " + malformed.getMessage());
     }
   }

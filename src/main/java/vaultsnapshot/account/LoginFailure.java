@@ -31,7 +31,8 @@ final class LoginFailure {
   static SdkClientException of(String profile, String problem) {
     InvalidInputException explained =
         new InvalidInputException(
-            "Settings", Printable.line("The AWS profile '%s' %s".formatted(profile, problem)));
+            "Configuration error",
+            Printable.line("The AWS profile '%s' %s".formatted(profile, problem)));
     return SdkClientException.create(explained.problems().getFirst(), explained);
   }
 

@@ -46,7 +46,7 @@ public record AwsAccount(String region, Optional<String> profile) {
     Optional<String> region = AwsProfileChoice.region(profile);
     if (region.isEmpty()) {
       throw new InvalidInputException(
-          "Settings",
+          "Configuration error",
           "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the Region of the stack and its bucket, or add for example --region eu-central-1");
     }
     return new AwsAccount(region.get(), profile);
@@ -122,7 +122,7 @@ public record AwsAccount(String region, Optional<String> profile) {
     } catch (SdkClientException failure) {
       Optional<String> setting = AwsSettingsError.explain(failure);
       if (setting.isPresent()) {
-        throw new InvalidInputException("Settings", setting.get());
+        throw new InvalidInputException("Configuration error", setting.get());
       }
       throw new ExplainedException(
           failed + Failures.sentence(failure) + " Check the Region, your network and HTTPS_PROXY.",

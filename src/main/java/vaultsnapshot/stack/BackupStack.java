@@ -37,13 +37,12 @@ public record BackupStack(
   public static Optional<BackupStack> find(AwsAccount account, String name)
       throws ExplainedException {
     try {
-      Stack found =
+      List<Stack> found =
           account.call(
               CloudFormationClient.builder(),
               "cloudformation:DescribeStacks",
-              stacks ->
-                  stacks.describeStacks(request -> request.stackName(name)).stacks().getFirst());
-      return Optional.of(of(account, found));
+              stacks -> stacks.describeStacks(request -> request.stackName(name)).stacks());
+      return found.stream().findFirst().map(stack -> of(account, stack));
     } catch (ExplainedException failure) {
       // CloudFormation has no error code for this.
       if (failure.getMessage().contains("does not exist")) {
@@ -58,9 +57,10 @@ public record BackupStack(
     Optional<BackupStack> stack = find(account, name);
     if (stack.isEmpty()) {
       throw new InvalidInputException(
-          "The stack " + name,
-          "doesn't exist in %s. Deploy it, or check the Region and your AWS profile."
-              .formatted(account.region()));
+          "The stack "
+              + name
+              + " doesn't exist in %s. Deploy it, or check the Region and your AWS profile."
+                  .formatted(account.region()));
     }
     stack.get().requireFunction();
     return stack.get();

@@ -52,7 +52,7 @@ record LoginSecret(AwsAccount account, String id) {
     String pem = vault.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
     if (pem.length() > MAX_CA_LENGTH) {
       throw new InvalidInputException(
-          "Settings",
+          "Configuration error",
           "Your %d CA certificates don't fit in a Secrets Manager secret. Set VAULT_CACERT to a file with only the cluster's CA"
               .formatted(vault.caCertificates().size()));
     }

@@ -47,18 +47,18 @@ public final class SamConfig {
     Optional<Path> yaml = findYaml(file);
     if (yaml.isPresent()) {
       throw new InvalidInputException(
-          yaml.get().toString(),
-          "is YAML, but this command can only read and edit TOML. Write its settings into samconfig.toml, which SAM prefers if both exist.");
+          yaml.get()
+              + " is YAML, but this command can only read and edit TOML. Write its settings into samconfig.toml, which SAM prefers if both exist.");
     }
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new InvalidInputException(
-          name,
-          "can't be read. Run this command in the directory that contains template.yaml and samconfig.toml.");
+          name
+              + " can't be read. Run this command in the directory that contains template.yaml and samconfig.toml.");
     }
     String text =
         Files.size(file) > MAX_BYTES ? "\0" : TextDecoder.decode(Files.readAllBytes(file));
     if (text.contains("\0") || text.contains("\uFFFD")) {
-      throw new InvalidInputException(name, "must be a UTF-8 text file of at most 1 MB.");
+      throw new InvalidInputException(name + " must be a UTF-8 text file of at most 1 MB.");
     }
     return new SamConfig(file, new Toml(name, text), DEFAULT);
   }

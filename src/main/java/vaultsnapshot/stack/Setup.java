@@ -56,8 +56,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         && !config.isUsed()) {
       if (!hasTopic) {
         throw new InvalidInputException(
-            "--email",
-            "is missing. Without an email address, you won't be alerted when backups stop.");
+            "--email is missing. Without an email address, you won't be alerted when backups stop.");
       }
       wanted.put("AlarmEmail", "\"\"");
     }
@@ -110,8 +109,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     if (!edit(plan, secret.orElse("arn")).text().equals(config.text())
         && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling("")))) {
       throw new InvalidInputException(
-          file.toString(),
-          "can't be updated. Check the permissions of the file and its directory.");
+          file + " can't be updated. Check the permissions of the file and its directory.");
     }
     return plan;
   }
@@ -120,7 +118,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     String addresses = SetupPlan.join(vault.addresses());
     if (addresses.contains("http://") || addresses.length() > MAX_ADDRESSES_LENGTH) {
       throw new InvalidInputException(
-          "Settings",
+          "Configuration error",
           "The function needs https addresses in VAULT_ADDR, at most 1,000 characters in total");
     }
     return addresses;

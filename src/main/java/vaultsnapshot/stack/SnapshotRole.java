@@ -65,14 +65,13 @@ record SnapshotRole(VaultSession admin, String name) {
     if (policy.isEmpty()) {
       missing.add(Part.POLICY);
     } else if (!rules(policy.get()).equals(rules(POLICY))) {
-      throw conflict("The policy " + name, "has different rules");
+      throw conflict("The policy '" + name + "'", "has different rules");
     }
     Optional<JsonObject> mount =
         data().read("sys/auth").flatMap(all -> Json.object(all, MOUNT + "/"));
     if (mount.isPresent() && !Json.text(mount.get(), "type").equals(Optional.of(MOUNT))) {
       throw new InvalidInputException(
-          "auth/approle/",
-          "is a different type of auth method. Nothing was changed. To mount AppRole at another path, follow docs/setup/manual-setup.md.");
+          "auth/approle/ is a different type of auth method. Nothing was changed. To mount AppRole at another path, follow docs/setup/manual-setup.md.");
     }
     Optional<JsonObject> role = mount.isEmpty() ? Optional.empty() : data().read(rolePath());
     if (mount.isEmpty()) {
@@ -82,7 +81,7 @@ record SnapshotRole(VaultSession admin, String name) {
       missing.add(Part.ROLE);
     } else if (!differences(role.get()).isEmpty()) {
       throw conflict(
-          "The AppRole " + name,
+          "The AppRole '" + name + "'",
           "has different values for " + String.join(", ", differences(role.get())));
     }
     return missing;
@@ -108,9 +107,9 @@ record SnapshotRole(VaultSession admin, String name) {
 
   private static InvalidInputException conflict(String subject, String problem) {
     return new InvalidInputException(
-        subject,
-        "exists and %s. Nothing was changed. Choose another name with --role-name."
-            .formatted(problem));
+        subject
+            + " exists and %s. Nothing was changed. Choose another name with --role-name."
+                .formatted(problem));
   }
 
   /** Refuses a token that could create only some of the parts. */

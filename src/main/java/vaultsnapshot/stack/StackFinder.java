@@ -42,9 +42,9 @@ public record StackFinder(List<SamConfig> clusters) {
         BackupStack.require(AwsAccount.of(config.get()), config.get().stackName().orElseThrow());
     if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
       throw new InvalidInputException(
-          config.get().file().toString(),
-          "assigns the stack %s to the cluster %s, but the deployed stack backs up %s. Correct ClusterName or stack_name."
-              .formatted(stack.name(), cluster.get(), stack.cluster()));
+          config.get().file()
+              + " assigns the stack %s to the cluster %s, but the deployed stack backs up %s. Correct ClusterName or stack_name."
+                  .formatted(stack.name(), cluster.get(), stack.cluster()));
     }
     return Optional.of(stack);
   }
@@ -80,7 +80,7 @@ public record StackFinder(List<SamConfig> clusters) {
     if (matching.isEmpty()) {
       String others = all.stream().map(BackupStack::cluster).collect(Collectors.joining(", "));
       throw new InvalidInputException(
-          "Settings",
+          "Configuration error",
           "No stack in %s backs up %s. Check the Region and your AWS profile.%s"
               .formatted(
                   account.region(),
@@ -101,7 +101,7 @@ public record StackFinder(List<SamConfig> clusters) {
   private static InvalidInputException ambiguous(Optional<String> cluster, List<String> names) {
     String list = names.stream().sorted().collect(Collectors.joining(", "));
     return new InvalidInputException(
-        "Settings",
+        "Configuration error",
         cluster.isEmpty()
             ? "There are several clusters: %s. Choose one with --cluster NAME.".formatted(list)
             : "Several stacks back up %s: %s. For check and backup, choose one with --stack-name. For other commands, set SNAPSHOT_BUCKET and CLUSTER_NAME."

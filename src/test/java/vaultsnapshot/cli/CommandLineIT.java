@@ -391,7 +391,9 @@ final class CommandLineIT {
     environment.put("AWS_CONFIG_FILE", folder.resolve("none").toString());
     Result refused = new CommandLineProcess(folder, environment).run("list");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(refused.err()).startsWith("Settings: AWS_REGION isn't set").doesNotContain("\tat ");
+    assertThat(refused.err())
+        .startsWith("Configuration error: AWS_REGION isn't set")
+        .doesNotContain("\tat ");
   }
 
   @Test

@@ -98,11 +98,14 @@ final class CommandsTest {
         "open --record newest|put the command after --",
         "open --record pom.xml -- true|requires a snapshot under a cluster's S3 prefix",
         "list --since yesterday|a UTC date or time",
-        "list --limit many|--limit: must be a whole number.",
-        "--region EU/1 list|--region: must be a Region name",
+        "list --limit many|--limit must be a whole number.",
+        "--region EU/1 list|--region must be a Region name",
         "verify --decrypt hvs.CAESIx7Qk9LmNp2RsT4uVwx7Qk9|remove it from your shell history",
-        "kv get a --format x|--format: must be one of: table, json.",
-        "list --limit 0|--limit: got 0. Use 1 or more",
+        "kv get a --format x|--format must be one of: table, json.",
+        "list --limit 0|--limit must be 1 or more, but is 0",
+        "list --json=maybe|--json doesn't take a value.",
+        "raft join https://a^b|ADDRESS must be a URL",
+        "kv get /|Invalid value for PATH: Specify",
         "lsit|Did you mean list?",
         "kv gte secret/a|Did you mean get?",
         "kv|Expected a command: get, list",
@@ -118,14 +121,14 @@ final class CommandsTest {
         "list -x|Unknown option '-x'.",
         "list -psesame|Argument 2 is an unknown option",
         "list --limit 3 sesame|Argument 4 is unexpected: too many arguments for 'list'",
-        "list --region EU/1|--region: must be a Region name",
-        "completion fish|SHELL: must be one of: bash, zsh.",
+        "list --region EU/1|--region must be a Region name",
+        "completion fish|SHELL must be one of: bash, zsh.",
         "restore latest --snapshot other|conflicts with the SNAPSHOT argument",
         "restore --snapshot latest|VAULT_TOKEN",
         "open --snapshot latest -- no-such-program|isn't a program on your PATH",
         "open|SNAPSHOT is missing",
         "spare-key pom.xml|specify a file to write the spare key to",
-        "verify latest|Settings: SNAPSHOT_BUCKET",
+        "verify latest|Configuration error: SNAPSHOT_BUCKET",
         "verify --since 12h|SNAPSHOT_BUCKET",
         "list --since 3y|12h, 90d",
         "raft peers|VAULT_ADDR",
@@ -156,7 +159,7 @@ final class CommandsTest {
         "verify|SNAPSHOT_BUCKET",
         "inspect|SNAPSHOT_BUCKET",
         "snapshot --accept-rebuild|VAULT_TOKEN",
-        "snapshot --secret-file login.json|--secret-file: no longer exists. Set VAULT_TOKEN",
+        "snapshot --secret-file login.json|--secret-file no longer exists. Set VAULT_TOKEN",
         "verify 21.12.2026|specify a valid UTC date or time, such as 2026-11-22",
         "verify no-such-file|There is no file 'no-such-file'",
         "verify src/test|is a directory, not a file",
@@ -225,7 +228,7 @@ final class CommandsTest {
     for (Path named : List.of(yaml, folder.resolve("samconfig.toml"))) {
       err.reset();
       assertThat(run("check", "--config-file", named.toString())).isEqualTo(ExitCode.USAGE);
-      assertThat(err()).contains("samconfig.yaml: is YAML", "only read and edit TOML");
+      assertThat(err()).contains("samconfig.yaml is YAML", "only read and edit TOML");
     }
   }
 

@@ -265,7 +265,7 @@ final class GatewayIT {
         .contains("\"VaultAddr=" + GATEWAY.address("/vault") + "\"")
         .doesNotContain(PASSWORD);
     assertThat(List.of(output, succeed(List.of(), setup)))
-        .allMatch(run -> run.contains("The function won't send your headers") != agrees);
+        .allMatch(run -> run.contains("The function won't send the HTTP headers") != agrees);
   }
 
   @Test

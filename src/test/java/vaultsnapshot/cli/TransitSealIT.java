@@ -78,7 +78,7 @@ final class TransitSealIT {
   @Test
   void snapshotMovesToAClusterWithAnotherKey() {
     assertThat(succeed(cli(target, TRANSIT, "old,new").run(restore(snapshot))).out())
-        .contains("Kind      A move");
+        .contains("Mode      A move");
 
     restart(target);
     assertThat(new KvStore(target.admin(), "kv").read("db")).contains(SECRET);

@@ -109,7 +109,7 @@ final class DeployIT {
   @Test
   void checkFailsUntilTheMailIsConfirmed() {
     assertThat(firstRun.checkBeforeTheMail())
-        .containsPattern("minutes.\\s+failed +alarm mail +you@example.com won't receive alerts")
+        .containsPattern("minutes.\\s+failed +alert email +you@example.com won't receive alerts")
         .contains("exit 1");
   }
 
@@ -179,13 +179,13 @@ final class DeployIT {
     String command =
         stack.withUnsealKeys(job.replaceFirst(".* vault-snapshot", "./vault-snapshot"));
     assertThat(run(command))
-        .contains("passed. The result was recorded.", "exit 0")
+        .contains("passed. The result was recorded in CloudWatch.", "exit 0")
         .doesNotContain("the-canary-value");
     assertThat(run("./vault-snapshot status"))
         .containsPattern("production .* +- +passed, \\d+ min ago .* " + Version.NUMBER);
     stack.type("vault kv delete secret/canary");
     stack.invoke("SnapshotFunction", "{\"detail\":{\"label\":\"deleted\"}}");
-    assertThat(run(command)).contains("failed. The result was recorded.", "exit 2");
+    assertThat(run(command)).contains("failed. The result was recorded in CloudWatch.", "exit 2");
   }
 
   @Test
@@ -373,13 +373,14 @@ final class DeployIT {
     void backupOfTheSecondClusterNamesWhatItsAuditFound() {
       assertThat(backupOfStaging)
           .contains(
-              "stored s3://" + staging.get("Bucket") + "/staging/", "The audit found: replica: ");
+              "stored s3://" + staging.get("Bucket") + "/staging/",
+              "The backup audit found a problem with replica: ");
     }
 
     @Test
     void statusNamesTheProblemsOfBoth() throws Exception {
       assertThat(run("./vault-snapshot status"))
-          .containsPattern("production .* switched off .* problems?, .*FailedEventsAlarm")
+          .containsPattern("production .* disabled .* problems?, .*FailedEventsAlarm")
           .containsPattern("staging +overdue, 7 h ago +every day .* stuck ")
           .contains(problemsOfProduction())
           .contains(problemsOfStaging())
@@ -408,7 +409,7 @@ final class DeployIT {
           "AWS_ENDPOINT_URL_S3=" + Objects.requireNonNull(GUARDS.get("Audit")).proxy().address();
 
       assertThat(run(s3 + " ./vault-snapshot list --cluster production"))
-          .containsPattern("damaged, says the audit +" + damaged);
+          .containsPattern("damaged \\(found by the backup audit\\) +" + damaged);
     }
 
     private List<String> problemsOfProduction() {

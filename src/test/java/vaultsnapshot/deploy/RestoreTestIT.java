@@ -72,7 +72,8 @@ final class RestoreTestIT {
     Result test = job.run("open --record newest -- true");
 
     assertThat(test.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(test.err()).contains("No snapshot found", "failed. The result was recorded.");
+    assertThat(test.err())
+        .contains("No snapshot found", "failed. The result was recorded in CloudWatch.");
     assertThat(test.err().lines().toList().getLast())
         .matches("Restore test: .* snapshot=unknown sha256=unknown .* result=failed");
     assertThat(StatusIT.output(admin.run("status"), 1))

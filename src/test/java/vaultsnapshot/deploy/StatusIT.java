@@ -137,7 +137,7 @@ final class StatusIT {
       Policies policies = policyOfPage("docs/operate/status.md", "Permissions", stack);
       try (GuardedCommands reader = new GuardedCommands(policies)) {
         assertThat(output(reader.run("status"), 1))
-            .contains("The audit found: bucket: ", "  ok  ")
+            .contains("The backup audit found a problem with bucket: ", "  ok  ")
             .containsOnlyOnce("Start an audit now")
             .doesNotContain("unknown");
         assertThat(reader.run("status --since 2d").out()).contains("backups");

@@ -35,7 +35,7 @@ record CheckAnswer(boolean passed, Map<String, JsonObject> byName) {
   /** Leaves out the checks that only await a backup. */
   List<String> notTriedNames() {
     return with("not-tried").stream()
-        .filter(name -> !finding(name).startsWith("Not checked yet"))
+        .filter(name -> !finding(name).startsWith("This check needs a stored snapshot"))
         .toList();
   }
 

@@ -13,6 +13,7 @@ import vaultsnapshot.cli.selection.RelativeTime;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -69,7 +70,7 @@ public final class ListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (limit < 1) {
-      throw new InvalidInputException("--limit", "got " + limit + ". Use 1 or more");
+      throw new InvalidInputException("--limit must be 1 or more, but is " + limit);
     }
     try (CatalogConnection store = CatalogConnection.open(context)) {
       Optional<SnapshotName> first =
@@ -134,7 +135,7 @@ public final class ListCommand implements Callable<Integer> {
           entry.takenAt().toString(),
           keptUntil(entry).orElse("not yet set"),
           Amounts.size(entry.sizeBytes()),
-          entry.unverifiedReason().orElse("verified"),
+          entry.unverifiedReason().map(DisplayNames::of).orElse("verified"),
           name.apply(entry));
     }
     return table.text();

@@ -49,7 +49,7 @@ public final class ManualBackup {
               "Or add --cluster NAME,",
               "which stores the snapshot in the bucket of that cluster's CloudFormation stack.");
     }
-    environment.problems().throwIfAny("Settings");
+    environment.problems().throwIfAny("Configuration error");
     boolean quiet = output == Output.NOTHING;
     Instant deadline = Deadlines.transfer();
     try (S3Client s3 = CatalogConnection.connect(context, settings.storage());

@@ -88,8 +88,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
       if (SnapshotFile.find(chosen.value()).isPresent()
           || CatalogConnection.foreignKey(chosen.value()).isPresent()) {
         throw new InvalidInputException(
-            "--spare-key",
-            "is missing. This snapshot isn't under a cluster's S3 prefix, so specify a"
+            "--spare-key is missing. This snapshot isn't under a cluster's S3 prefix, so specify a"
                 + " file to write the spare key to");
       }
     } else if (Files.exists(file.get(), LinkOption.NOFOLLOW_LINKS)) {

@@ -92,13 +92,13 @@ public final class VerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (decrypt) {
       if (all || since.isPresent()) {
-        throw new InvalidInputException("--decrypt", "can't be combined with --all or --since");
+        throw new InvalidInputException("--decrypt can't be combined with --all or --since");
       }
       return decrypt();
     }
 
     if (withoutKms || spareKey.file().isPresent()) {
-      throw new InvalidInputException("--without-kms and --spare-key", "need --decrypt");
+      throw new InvalidInputException("--without-kms and --spare-key need --decrypt");
     }
     boolean hasNoReceipt =
         SnapshotFile.find(chosen.value()).isPresent()

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.help;
 
+import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -168,18 +169,27 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
 
   /** Returns the message without the argument that isn't a number, a date or another known form. */
   private String withoutValues() {
-    String message = Optional.ofNullable(failure.getMessage()).orElse("Invalid arguments.");
+    String message =
+        Optional.ofNullable(failure.getMessage())
+            .orElse("Invalid arguments.")
+            .replaceFirst("positional parameter at index \\S+ \\((\\w+)\\)", "$1");
     String value = Optional.ofNullable(failure.getValue()).orElse("");
     ArgSpec place = failure.getArgSpec();
     if (place != null && !value.isEmpty()) {
       String name = place instanceof OptionSpec option ? option.longestName() : place.paramLabel();
       Class<?> type = place.auxiliaryTypes()[0];
       if (type.isEnum()) {
-        return "%s: must be one of: %s."
+        return "%s must be one of: %s."
             .formatted(name, String.join(", ", place.completionCandidates()));
       }
       if (type == int.class || type == Long.class) {
-        return name + ": must be a whole number.";
+        return name + " must be a whole number.";
+      }
+      if (type == boolean.class) {
+        return name + " doesn't take a value.";
+      }
+      if (type == URI.class) {
+        return name + " must be a URL, such as https://vault-1.example.com:8200.";
       }
     }
     return value.isEmpty()

@@ -107,15 +107,14 @@ public final class DiffCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (since.isPresent() == from.isPresent()) {
       throw new InvalidInputException(
-          "Arguments",
+          "Invalid arguments",
           since.isPresent()
               ? "a snapshot and --since can't be used together"
               : "nothing to compare. Name one or two snapshots, or add --since TIME");
     }
     if (patch && since.isPresent() && !json) {
       throw new InvalidInputException(
-          "--patch",
-          "can't be used with --since, which only counts changes. Specify the snapshots to compare");
+          "--patch can't be used with --since, which only counts changes. Specify the snapshots to compare");
     }
     FutureTime.refuseAsStart(
         context, since.isPresent() ? "--since" : "FROM", from.orElseGet(this::typedSince));

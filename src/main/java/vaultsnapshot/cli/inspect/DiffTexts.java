@@ -18,6 +18,7 @@ import vaultsnapshot.cli.plan.Line;
 import vaultsnapshot.cli.plan.PolicyDiff;
 import vaultsnapshot.cli.selection.UncoveredTime;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -58,7 +59,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
 
   static String download(List<ListedSnapshot> snapshots) {
     long bytes = snapshots.stream().mapToLong(ListedSnapshot::sizeBytes).sum();
-    return "Downloading %d snapshots (%s), one after the other."
+    return "Downloading %d snapshots (%s), one at a time."
         .formatted(snapshots.size(), Amounts.size(bytes));
   }
 
@@ -161,7 +162,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
                         AwsProfileChoice.typedOptions())));
     if (!leftOut.isEmpty()) {
       context.note(
-          "Warning: Changes can be missing, because %s couldn't be read. The lines above say why."
+          "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."
               .formatted(Amounts.count(leftOut.size(), "snapshot")));
     }
     if (withLines) {
@@ -284,7 +285,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
     if (diff.paused()) {
       notes.add(
-          "Rate limit quotas aren't compared: one snapshot was taken while 'recover' had temporarily lowered them to block client requests.");
+          "Rate limit quotas aren't compared, because one snapshot was taken while 'recover' had temporarily lowered them to block client requests.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(
@@ -304,12 +305,11 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
       List<String> kinds =
           diff.noise().entrySet().stream()
               .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-              .map(Map.Entry::getKey)
+              .map(kind -> DisplayNames.of(kind.getKey()))
               .toList();
       hidden.add(
-          Amounts.count(records, "record")
-              + " of "
-              + String.join(", ", kinds).replaceFirst(", (?=[^,]*$)", " and "));
+          "%s in storage (%s)"
+              .formatted(Amounts.count(records, "routine change"), String.join(", ", kinds)));
     }
     return "%d added, %d changed, %d deleted.%s"
         .formatted(

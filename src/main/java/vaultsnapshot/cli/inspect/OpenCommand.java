@@ -127,7 +127,8 @@ public final class OpenCommand implements Callable<Integer> {
     command = words.subList(before, words.size());
     if (before > 1 || (command.isEmpty() && (record || separator >= 0))) {
       throw new InvalidInputException(
-          "Arguments", "put the command after --, for example: open newest -- vault kv get a/b");
+          "Invalid arguments",
+          "put the command after --, for example: open newest -- vault kv get a/b");
     }
     argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
   }
@@ -136,7 +137,7 @@ public final class OpenCommand implements Callable<Integer> {
   private void requireProgram() throws InvalidInputException {
     if (!command.isEmpty() && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
-          "Command", "'%s' isn't a program on your PATH".formatted(command.getFirst()));
+          "The command '%s' isn't a program on your PATH".formatted(command.getFirst()));
     }
   }
 

@@ -45,8 +45,7 @@ final class RestoreTestRecord {
     if (SnapshotFile.find(snapshot).isPresent()
         || CatalogConnection.foreignKey(snapshot).isPresent()) {
       throw new InvalidInputException(
-          "--record",
-          "requires a snapshot under a cluster's S3 prefix. Testing a local file or"
+          "--record requires a snapshot under a cluster's S3 prefix. Testing a local file or"
               + " another tool's snapshot doesn't validate the stored backups");
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
@@ -132,7 +131,7 @@ final class RestoreTestRecord {
         "The restore test of %s %s".formatted(metrics.cluster(), passed ? "passed" : "failed");
     try {
       metrics.recordRestoreTest(passed);
-      context.note(result + ". The result was recorded.");
+      context.note(result + ". The result was recorded in CloudWatch.");
       return true;
     } catch (ExplainedException failure) {
       context.note(result + ", but the result couldn't be recorded. " + failure.getMessage());

@@ -24,7 +24,7 @@ public final class AwsOptions {
   /** Lets all requests to AWS use them. */
   public void apply() throws InvalidInputException {
     if (region.isPresent() && !region.get().matches("[a-z0-9][a-z0-9-]{0,39}")) {
-      throw new InvalidInputException("--region", "must be a Region name, such as eu-central-1");
+      throw new InvalidInputException("--region must be a Region name, such as eu-central-1");
     }
     AwsProfileChoice.useOptions(profile, region);
   }

@@ -21,7 +21,7 @@ public final class ClusterLogin {
     Environment environment = context.environmentWithToken();
     VaultVariables.token(environment);
     VaultSettings settings = VaultVariables.settings(environment);
-    environment.problems().throwIfAny("Settings");
+    environment.problems().throwIfAny("Configuration error");
     return new VaultClient(settings, Deadlines.transfer());
   }
 

@@ -14,7 +14,7 @@ public final class FormerOptions {
 
   public void refuseSecretFile() throws InvalidInputException {
     if (!secretFile.isEmpty()) {
-      throw new InvalidInputException("--secret-file", "no longer exists. Set VAULT_TOKEN instead");
+      throw new InvalidInputException("--secret-file no longer exists. Set VAULT_TOKEN instead");
     }
   }
 }

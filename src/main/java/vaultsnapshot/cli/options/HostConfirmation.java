@@ -29,8 +29,7 @@ public final class HostConfirmation {
     String hostName = target.hostNames().getFirst();
     if (confirmed.isEmpty() && !context.terminal()) {
       throw refused(
-          "--confirm",
-          "is missing, and there is no terminal to prompt for confirmation. To %s, add --confirm %s"
+          "--confirm is missing, and there is no terminal to prompt for confirmation. To %s, add --confirm %s"
               .formatted(purpose, Printable.shellWord(hostName)));
     }
     String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
@@ -45,11 +44,11 @@ public final class HostConfirmation {
       throws InvalidInputException {
     if (hostNames.stream().noneMatch(answer::equalsIgnoreCase)) {
       // The answer can be an unseal key, so the message doesn't repeat it.
-      throw refused("Wrong host name", "expected '%s'".formatted(hostNames.getFirst()));
+      throw refused("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
     }
   }
 
-  public static InvalidInputException refused(String subject, String problem) {
-    return new InvalidInputException(subject, problem + ". The cluster was not changed.");
+  public static InvalidInputException refused(String problem) {
+    return new InvalidInputException(problem + ". The cluster was not changed.");
   }
 }

@@ -21,7 +21,7 @@ public final class SecretPath implements ITypeConverter<String> {
     try {
       return typed.stream().map(new SecretPath()::convert).toList();
     } catch (TypeConversionException empty) {
-      throw new InvalidInputException("PATH", "is empty. " + empty.getMessage());
+      throw new InvalidInputException("PATH is empty. " + empty.getMessage());
     }
   }
 

@@ -35,7 +35,7 @@ public final class SnapshotArgument {
     return either(argument, option)
         .orElseThrow(() ->
             new InvalidInputException(
-                "Arguments",
+                "Invalid arguments",
                 "SNAPSHOT is missing. Specify 'newest', a time or a file. 'vault-snapshot"
                     + " list' shows all snapshots."));
   }
@@ -44,7 +44,7 @@ public final class SnapshotArgument {
       throws InvalidInputException {
     if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {
       throw new InvalidInputException(
-          "--snapshot", "conflicts with the SNAPSHOT argument. Specify only one");
+          "--snapshot conflicts with the SNAPSHOT argument. Specify only one");
     }
     return argument.or(() -> option).map(new RelativeTime()::convert);
   }

@@ -31,7 +31,7 @@ final class NoticeTexts {
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, add --exact. That needs brief downtime and an administrator's token.";
       case ENABLES_ENGINE ->
-          "Your token sees no secrets engine at %s, so it will be enabled again, as with:%s"
+          "No secrets engine is visible to your token at %s, so this plan enables it again. That is equivalent to running:%s"
               .formatted(note.paths(), "\n  " + note.unquoted());
       case DIFFERENT_ENGINE ->
           "%s is a different mount than in the snapshot. The original is disabled or hidden from your token, so the items will be written to the new mount."
@@ -50,11 +50,11 @@ final class NoticeTexts {
           "Kept %s created since the first snapshot. To list all remaining differences, run:%s"
               .formatted(Amounts.count(note.note().paths().size(), "item"), note.suggest().diff());
       case CREDENTIALS_CHANGED_SINCE ->
-          "Kept credentials that changed since the first snapshot: "
+          "The credentials of these items changed after the first snapshot, and were not reverted: "
               + Problems.firstOf(
                   note.note().paths().stream().map(note.suggest()::path).toList(), ", ");
       case ISSUED_SINCE ->
-          "Secret IDs (%s) and tokens (%s) issued since the first snapshot remain valid: 'undo' doesn't lock out an attacker."
+          "Secret IDs (%s) and tokens (%s) issued since the first snapshot remain valid: 'undo' doesn't lock out an attacker. If this was an attack, revoke them yourself."
               .formatted(note.value(0), note.value(1));
       case LOST_WRITES ->
           "Warning: Other writes made during the downtime may be lost, whether a client or Vault itself made them.";

@@ -111,7 +111,7 @@ public record PlanRenderer(PlanReport report, Layout layout, Instant now) {
     }
     counts.addAll(ResultRenderer.countFailures(plan.failures()));
     if (plan.unchanged() > 0) {
-      counts.add(plan.unchanged() + " already as in the snapshot");
+      counts.add(plan.unchanged() + " already matching the snapshot");
     }
     String text =
         "Plan: "

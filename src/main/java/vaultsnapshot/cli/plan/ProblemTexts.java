@@ -51,17 +51,17 @@ final class ProblemTexts {
       case MOUNT_IN_OTHER_NAMESPACE ->
           "Its mount has moved to another namespace. Move the mount back first.";
       case MOUNT_PATH_TAKEN ->
-          "The mount can't move back from %s, because another mount has its old path. Move the other mount first."
+          "This mount was moved to %s, and a different mount now uses its original path. Move that mount away to free the path, then retry."
               .formatted(note.paths());
       case MOUNT_TYPE_CHANGED ->
           "The mount was %s and is now %s. Vault can't change a mount's type back."
               .formatted(note.value(0), note.value(1));
       case PLUGIN_MISSING ->
-          "It needs the plugin %s. Register the plugin first.".formatted(note.values());
+          "This mount needs the plugin %s. Register the plugin first.".formatted(note.values());
       case PLUGINS_UNREADABLE ->
           "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
       case QUOTA_FROM_PAUSE ->
-          "The snapshot was taken while 'recover' or 'undo' had lowered the rate limit quotas to block client requests, so it doesn't have your real limits. Choose another snapshot.";
+          "The snapshot was taken while 'recover' or 'undo' had lowered the rate limit quotas to block client requests, so it doesn't contain your real limits. Choose another snapshot.";
       case QUOTA_MOUNT_MOVED ->
           "This quota's mount had moved from %s, and the snapshot doesn't have the new path. Create a quota with this name, the mount's current path and a high rate. Then retry with --overwrite to recover the quota's settings."
               .formatted(note.paths());
@@ -75,7 +75,7 @@ final class ProblemTexts {
           "Its versions before %s were trimmed, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "It keeps its current %s, because the old settings may not work with its current password or key. To revert both settings and credentials, run:%s"
+          "This item keeps its current %s, because the old settings may not work with its current password or key. To revert both settings and credentials, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
@@ -98,9 +98,9 @@ final class ProblemTexts {
           "%s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate."
               .formatted(note.paths());
       case IDENTITY_RECREATED ->
-          "It was deleted, and a different entity or group now has its name. To replace the new one with the original, add --exact --overwrite. To keep both, rename the new one first.";
+          "The original was deleted, and a different entity or group now has its name. To replace the new one with the original, add --exact --overwrite. To keep both, rename the new one first.";
       case ENTITY_MISSING ->
-          "Its entity is missing. Recover the entity, which includes this alias.";
+          "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
           "Its alias now belongs to %s, which can't be deleted automatically because it was excluded, disabled or edited. Write down that entity's settings, delete it, and retry. Then apply the settings to the recovered entity."
               .formatted(note.paths());
@@ -132,9 +132,10 @@ final class ProblemTexts {
               .formatted(note.values());
       case NEEDS_OTHER_TOKEN ->
           "Your token could lose access before the command finishes. Use a root token, or a token with no entity and a policy that this run doesn't change:\n  vault token create -orphan -no-default-policy -policy=POLICY -ttl=1h";
-      case STILL_DIFFERS -> "It still differs from the snapshot. Run the command again.";
+      case STILL_DIFFERS ->
+          "This item still differs from the snapshot after the write. Run the command again.";
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
-      case NOT_IN_SAVED_PLAN -> "would have to change too, but isn't in the saved plan";
+      case NOT_IN_SAVED_PLAN -> "would now have to be written too, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
       case NEEDS_NEW_PAUSE -> "now needs downtime, which it didn't in the saved plan";
     };

@@ -16,7 +16,7 @@ final class ReasonTexts {
       case EDITED_LATER ->
           "edited again after the second snapshot, so it keeps its current " + note.values();
       case EDITED_BESIDE ->
-          "that edit changed %s, and these settings can only be reverted together"
+          "the later edit changed %s, and these settings can only be reverted together"
               .formatted(note.values());
       case DELETED_LATER -> "deleted after the second snapshot";
       case CREATED_AGAIN -> "a new item with this name was created after the second snapshot";
@@ -30,7 +30,7 @@ final class ReasonTexts {
           "keeps its current %s, because the matching password or key has changed too"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
-          "keeps its current policies, because the old ones were granted when it had a different "
+          "keeps its current policies, because the old policies could grant unintended access now that it has a different "
               + note.values();
       case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
@@ -65,7 +65,7 @@ final class ReasonTexts {
           "This is a salt, an engine's internal key, or an unrecognized storage entry. Reverting it could make newer data unreadable. Recover the entire mount, or use 'restore'.";
       case INCOMPLETE_ENGINE ->
           "The mount was already being disabled in the first snapshot, so its data may be incomplete. Choose an earlier snapshot as FROM.";
-      case KV_UPGRADED -> "It was upgraded from KV v1 to v2, which Vault can't revert.";
+      case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
       case KEPT_CREDENTIALS ->
@@ -87,7 +87,8 @@ final class ReasonTexts {
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already soft-deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
-      case EXPIRED -> "expired on a schedule that was set before the incident";
+      case EXPIRED ->
+          "not recovered, because it expired on a schedule that was set before the incident";
       case DESTROYED_VERSIONS ->
           "its older versions (%s) stay destroyed in Vault. To read one from the snapshot, run:%s"
               .formatted(note.values(), readVersion(note));

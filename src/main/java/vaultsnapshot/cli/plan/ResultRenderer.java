@@ -96,7 +96,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     long kept =
         report.plan().skipped().stream().filter(skip -> skip.category() == Category.KEPT).count();
     if (kept > 0) {
-      return "Nothing was changed. To revert the %s with other values, add --overwrite."
+      return "Nothing was changed. To replace the current value of %s with the snapshot's, add --overwrite."
           .formatted(Amounts.count(kept, "item"));
     }
     return "Nothing was changed."
@@ -184,7 +184,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     long versions = countRemaining(Reason.REMOVED_VERSIONS);
     return (credentials == 0
             ? ""
-            : " The changed credentials of %s were not reverted; Vault still has the current ones."
+            : " Vault keeps the current credentials of %s, because the old ones may be invalid or compromised. The plan shows how to revert them."
                 .formatted(Amounts.count(credentials, "item")))
         + (versions == 0
             ? ""

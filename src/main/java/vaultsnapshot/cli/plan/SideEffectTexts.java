@@ -17,9 +17,11 @@ final class SideEffectTexts {
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();
       case DELETED_AFTER -> "Vault will delete the new version after " + note.values();
-      case REPLACES_EXPIRING_VERSION -> "the current version is scheduled for deletion";
+      case REPLACES_EXPIRING_VERSION ->
+          "writes a new version, because the current one is scheduled for deletion";
       case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
-      case METADATA_ONLY -> "metadata only, because it had no version";
+      case METADATA_ONLY ->
+          "only its metadata is recovered, because the secret has no version in the snapshot";
       case UNDELETES_VERSIONS ->
           "cancels the deletion that delete_version_after set for version " + note.values();
       case SHARED_PATH ->
@@ -27,13 +29,14 @@ final class SideEffectTexts {
               ? "overwrites the existing entity or group with the same name"
               : "changes the engine's configuration, which shares its path with a secret";
       case EXPIRES_AT -> "expires at " + note.values();
-      case UNAUTHENTICATED -> "can be run without a token";
-      case RESETS_TO_DEFAULTS -> "resets it to the defaults";
-      case REPLACES_DEFAULTS -> "replaces the defaults";
+      case UNAUTHENTICATED -> "this workflow can be run without a token";
+      case RESETS_TO_DEFAULTS -> "resets the settings to their defaults";
+      case REPLACES_DEFAULTS -> "replaces the current default settings";
       case UNRECOGNIZED_RECORD ->
           "unrecognized storage entry; recovering it could make a used one-time credential valid again";
       case WITH_SECRET_IDS ->
-          "with %s, even if destroyed or used up since".formatted(note.count(0, "secret ID"));
+          "with %s, valid again even if destroyed or used up after the snapshot"
+              .formatted(note.count(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";
       case REPLACES_CREDENTIALS ->
           "reverts its %s; the current credentials may stop working".formatted(note.unquoted());
@@ -49,7 +52,7 @@ final class SideEffectTexts {
       case SETS_DEFAULT_ISSUER -> "makes the snapshot's default issuer the default again";
       case ORIGINAL_ID -> "with its original ID";
       case NEW_ID -> "gets a new ID";
-      case TAKES_ALIAS -> "takes its alias from the auto-created " + note.values();
+      case TAKES_ALIAS -> "takes its alias back from the auto-created entity " + note.values();
       case DELETES_LOGIN_ENTITY ->
           "deletes the auto-created %s, which now has this entity's alias; the deleted entity's tokens stop working"
               .formatted(note.values());
@@ -73,7 +76,7 @@ final class SideEffectTexts {
           "revokes its leases and tokens"
               + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
       case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
-      case REATTACHES_QUOTA -> "applies to its original mount again";
+      case REATTACHES_QUOTA -> "the quota will apply to its original mount again";
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->

@@ -12,7 +12,7 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.TimeWindow;
 
 /** Formats the times in a plan. All are in UTC. */
-final class Times {
+public final class Times {
   private static final DateTimeFormatter FULL =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -22,7 +22,7 @@ final class Times {
     return FULL.format(time) + " UTC";
   }
 
-  static String withAge(Instant time, Instant now) {
+  public static String withAge(Instant time, Instant now) {
     Duration age = Duration.between(time, now);
     if (age.toMinutes() < 1) {
       return full(time);

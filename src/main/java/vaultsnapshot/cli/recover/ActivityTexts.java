@@ -24,7 +24,7 @@ final class ActivityTexts {
     }
     if (!activity.revoking().isEmpty()) {
       lines.add(
-          "Leases of %s expired during the downtime, and Vault will revoke them a second time because the recovery brought them back. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
+          "Leases of %s expired during the downtime. The recovery reverted their revocation in Vault's storage, so Vault will revoke them again. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
               .formatted(Printable.line(String.join(", ", activity.revoking()))));
     }
     return lines;

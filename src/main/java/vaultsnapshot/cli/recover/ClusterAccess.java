@@ -34,7 +34,7 @@ record ClusterAccess(
     Runnable note =
         () ->
             context.note(
-                "A rate limit quota of the cluster slows this command down. Each rejected request is retried for up to %d s."
+                "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
                     .formatted(QUOTA_WAIT.toSeconds()));
     return ClusterLogin.connect(context).with(new RateLimitWait(QUOTA_WAIT, note));
   }

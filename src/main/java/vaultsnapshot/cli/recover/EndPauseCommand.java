@@ -81,7 +81,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         .map(EndPauseCommand::describe)
         .forEach(context::print);
     if (!yes.confirms(context, "End the pause?")) {
-      context.print("Nothing was changed. The clients may still be paused.");
+      context.print("Nothing was changed. Client requests may still be paused.");
       return ExitCode.FAILED;
     }
 

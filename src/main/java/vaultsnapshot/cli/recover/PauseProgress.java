@@ -29,7 +29,7 @@ public final class PauseProgress implements PauseListener {
     return switch (stage) {
       // "Restoring" would sound as if all data went back.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
-      case REPEATING -> "Taking another snapshot.";
+      case REPEATING -> "Starting over with a fresh snapshot, so that these writes aren't lost.";
       default -> StageTexts.stage(stage);
     };
   }
@@ -62,7 +62,7 @@ public final class PauseProgress implements PauseListener {
   public synchronized void pausedFor(Duration time) {
     if (time.minus(shown).compareTo(INTERVAL) >= 0) {
       shown = time;
-      context.print("The clients have been paused for %d s.".formatted(time.toSeconds()));
+      context.print("Client requests have been paused for %d s.".formatted(time.toSeconds()));
     }
   }
 

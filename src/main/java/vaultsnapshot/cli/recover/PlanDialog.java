@@ -120,7 +120,7 @@ record PlanDialog(
     if (result.status() != Status.COMPLETE) {
       context()
           .fail(
-              "This plan would leave problems: %s."
+              "Applying this plan would leave problems unresolved: %s."
                   .formatted(
                       String.join(
                           ", ", ResultRenderer.countFailures(review.run().plan().failures()))));

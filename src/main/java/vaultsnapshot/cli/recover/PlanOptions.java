@@ -78,8 +78,7 @@ final class PlanOptions {
             .or(() -> arguments.matchedPositionals().stream().map(ArgSpec::paramLabel).findFirst());
     if (extra.isPresent()) {
       throw new InvalidInputException(
-          "--plan",
-          "can't be combined with %s, because the saved plan already defines what to write"
+          "--plan can't be combined with %s, because the saved plan already defines what to write"
               .formatted(extra.get()));
     }
     return Optional.of(SavedPlan.read(plan.get(), operation));

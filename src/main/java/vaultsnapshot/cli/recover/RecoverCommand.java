@@ -211,36 +211,33 @@ public final class RecoverCommand implements Callable<Integer> {
       throws InvalidInputException {
     if (all.isEmpty()) {
       throw new InvalidInputException(
-          "Arguments",
+          "Invalid arguments",
           "nothing to recover. Type a PATH, such as secret/app/db, or add --paths FILE");
     }
     if (version.isPresent() && (all.size() > 1 || all.getFirst().isFolder())) {
       throw new InvalidInputException(
-          "--secret-version", "needs the path of one secret, without a trailing slash");
+          "--secret-version needs the path of one secret, without a trailing slash");
     }
     if (target.isPresent() && all.size() > 1) {
-      throw new InvalidInputException("--to", "needs a single PATH");
+      throw new InvalidInputException("--to needs a single PATH");
     }
     if (whole && (target.isPresent() || version.isPresent())) {
       throw new InvalidInputException(
-          "--whole",
-          "can't be combined with --to or --secret-version, because it recovers the entire mount at its original path");
+          "--whole can't be combined with --to or --secret-version, because it recovers the entire mount at its original path");
     }
     if (version.isPresent() && all.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
-      throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
+      throw new InvalidInputException("--secret-version needs the path of one KV secret");
     }
     if (oldCredentials && (paths.isEmpty() || !overwrite)) {
       throw new InvalidInputException(
-          "--old-credentials",
-          "needs --overwrite and a PATH argument. It doesn't apply to paths from the --paths file");
+          "--old-credentials needs --overwrite and a PATH argument. It doesn't apply to paths from the --paths file");
     }
     // A script has its keys at hand, and gets this refusal with the exit code 3.
     if (context.terminal()
         && all.getFirst().isCopy()
         && all.getFirst().path().startsWith("auth/")) {
       throw new InvalidInputException(
-          "--to",
-          "can't be used for auth methods, whose items can only be recovered at their original paths");
+          "--to can't be used for auth methods, whose items can only be recovered at their original paths");
     }
     for (WantedPath exclusion : exclusions) {
       requireWithin(all, exclusion);
@@ -251,7 +248,7 @@ public final class RecoverCommand implements Callable<Integer> {
       throws InvalidInputException {
     if (paths.stream().noneMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion))) {
       throw new InvalidInputException(
-          "--exclude", "needs a full path under one of the PATH arguments, such as secret/app/web");
+          "--exclude needs a full path under one of the PATH arguments, such as secret/app/web");
     }
   }
 

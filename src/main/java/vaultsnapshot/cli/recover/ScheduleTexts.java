@@ -20,7 +20,7 @@ final class ScheduleTexts {
     if (schedule.mayLoseWrites()) {
       lines.add(
           schedule.attempts() == 1
-              ? "Only one attempt will be made, and any writes during it will be lost."
+              ? "With --allow-lost-writes, the CLI won't retry if Vault accepts a write during the downtime. Such a write will be lost."
               : "If Vault writes data during the downtime, the CLI starts over to keep that data: up to %d attempts will be made, taking about %s in total. Any writes during the last attempt will be lost."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
@@ -53,7 +53,7 @@ final class ScheduleTexts {
   }
 
   private static String renewals(Map<String, Long> byRole) {
-    return "Tokens and leases that may expire because they can't be renewed meanwhile: %d"
+    return "Tokens and leases that may expire because they can't be renewed during the downtime: %d"
             .formatted(byRole.values().stream().mapToLong(Long::longValue).sum())
         + byRole.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())

@@ -200,8 +200,7 @@ public final class UndoCommand implements Callable<Integer> {
     if (from.isEmpty()
         && (to.isPresent() || !context.terminal() || pause.confirmed().isPresent())) {
       throw new InvalidInputException(
-          "FROM",
-          "is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
+          "FROM is missing. Specify a time just before the incident, or a saved plan with --plan FILE");
     }
     List<String> lines =
         pathFile.isEmpty()

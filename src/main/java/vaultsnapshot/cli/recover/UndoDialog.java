@@ -136,7 +136,7 @@ record UndoDialog(
     if (times.uncovered().isPresent() && !isReviewed && !isSameAsSelected(end, from, keys)) {
       context().note(times.offer(start) + "\n" + times.commands());
       throw HostConfirmation.refused(
-          "TO", "no snapshot was taken at this time, so choose one as shown above");
+          "No snapshot was taken at the end time (TO). Choose a snapshot by running one of the commands above");
     }
   }
 

@@ -49,12 +49,12 @@ record UndoTimes(
     if (start.isPresent()
         && uncovered.filter(end -> end.asked().isBefore(start.get())).isPresent()) {
       throw new InvalidInputException(
-          "Arguments", "FROM is later than TO. Specify the time before the incident first");
+          "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
     }
     UndoTimes times = new UndoTimes(typedFrom, first, typedTo, second, uncovered, command);
     if (uncovered.isEmpty() && times.selectsOneSnapshot()) {
       throw new InvalidInputException(
-          "Arguments",
+          "Invalid arguments",
           "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list' shows them"
               .formatted(Printable.line(first.location())));
     }

@@ -48,7 +48,7 @@ final class ClientTexts {
             "Issue new secret IDs to the clients of these roles. Their current secret IDs may be used up or missing from the snapshot:",
             List.copyOf(consequences.secretIds().needed())),
         texts.list(
-            "Create new tokens for the clients that got theirs from these paths. The old tokens are no longer valid, and they were created directly instead of by a login, so the clients may have no way to get new ones:",
+            "Create new tokens to replace the manually created ones that the restore invalidated. Their clients may not be able to log in by themselves. The tokens were created at these paths:",
             createdTokens),
         consequences.mayUnsealOthers() && (!createdTokens.isEmpty() || !consequences.isCompared())
             ? "If another Vault uses this cluster for transit auto-unseal, check that its seal"

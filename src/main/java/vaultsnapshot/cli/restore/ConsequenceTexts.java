@@ -69,13 +69,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             "Expired",
             leases(
                 consequences.isCompared()
-                    ? "These tokens and leases are in use, but they or their parent token"
-                        + " will be restored as expired. Vault will revoke them immediately and"
-                        + " delete their database and cloud users:"
+                    ? "These tokens and leases are in use, but the restore discards their renewals (or their parent token's), so they will have expired. Vault will revoke them immediately and delete their database and cloud users:"
                     : "These tokens and leases will be restored as expired, even if clients renewed them after the snapshot. Vault will revoke them immediately and delete the database and cloud users created for them:",
                 consequences.leases().expiring()))
         + row(
-            "Forgotten",
+            "Orphaned",
             leases(
                 "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke' before you restore:",
                 forgotten(false)),
@@ -92,7 +90,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     return row(
         "Access",
         list(
-            "Access changes. Check who regains access:",
+            "The restore makes these access changes. Check who regains access:",
             consequences.access().stream()
                 .sorted(Comparator.comparingLong(each -> siblings.getOrDefault(parentOf(each), 0L)))
                 .map(this::describe)
@@ -127,7 +125,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     return hasBackup
         ? "After the restore, you will get commands that recover the current keys and"
             + " passwords from the pre-restore backup."
-        : "Not possible. With --no-backup, the current keys and passwords will be permanently lost.";
+        : "With --no-backup, the current keys and passwords will be permanently lost. Omit it so that you can recover them after the restore.";
   }
 
   private String revoked() {

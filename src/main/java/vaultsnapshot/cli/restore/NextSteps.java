@@ -163,7 +163,7 @@ final class NextSteps {
 
   private static String headline(RestoreResult result, String report) {
     if (!result.isUsable()) {
-      return "The cluster has the snapshot's data, but clients can't use all of it yet.\n";
+      return "The cluster has the snapshot's data, but clients can't use all of it yet. Fix the problems listed here.\n";
     }
     return report.isEmpty()
         ? "Restored.\n"
@@ -178,7 +178,7 @@ final class NextSteps {
     return (result.pause().equals(PauseState.UNKNOWN)
             ? "The cluster is rejecting requests. The snapshot may have been taken while"
                 + " 'recover' had paused client requests. "
-            : "The snapshot was taken while 'recover' had paused client requests. ")
+            : "The snapshot was taken while 'recover' had paused client requests with rate limit quotas, so restoring it paused them again. ")
         + StageTexts.state(result.pause(), plan.target().program())
         + "\n";
   }
@@ -188,7 +188,7 @@ final class NextSteps {
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
         + (seal.isShamir() ? " Repeat the unseal command for each key share." : "")
         + (comparison.target().openBao()
-            ? " If a node was down, start it, let it catch up, and then restart it."
+            ? " If a node was down during the restore, start it, let it catch up, and then restart it."
             : "")
         + (nodes.stream().anyMatch(Node::sharesAddress)
             ? " Replace PORT with the port of the node's own listener. Don't use the shared"

@@ -142,7 +142,8 @@ final class OptionalDecryption implements AutoCloseable {
     public <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener)
         throws IOException, InterruptedException {
       return askOrSkip(request, opener)
-          .orElseThrow(() -> new ExplainedException("You skipped entering the keys."));
+          .orElseThrow(() ->
+              new ExplainedException("You skipped entering the keys, so these checks didn't run."));
     }
 
     @Override

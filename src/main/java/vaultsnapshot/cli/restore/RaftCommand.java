@@ -147,7 +147,7 @@ public record RaftCommand(CommandContext context) {
   private VaultSettings settings() throws InvalidInputException {
     Environment environment = context.environment();
     VaultSettings settings = VaultVariables.settings(environment);
-    environment.problems().throwIfAny("Settings");
+    environment.problems().throwIfAny("Configuration error");
     return settings;
   }
 }

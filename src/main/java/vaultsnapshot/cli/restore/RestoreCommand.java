@@ -142,7 +142,7 @@ public final class RestoreCommand implements Callable<Integer> {
     formerOptions.refuseSecretFile();
     String argument = chosen.required();
     if (copy && move) {
-      throw HostConfirmation.refused("--copy and --move", "can't be used together");
+      throw HostConfirmation.refused("--copy and --move can't be used together");
     }
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         VaultClient vault = connect(argument);
@@ -280,8 +280,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     if (comparison.requiresDecision(known) && !context.terminal()) {
       throw HostConfirmation.refused(
-          "--copy or --move",
-          ("is missing. The snapshot comes from %s. Add --copy if that cluster is still"
+          ("--copy or --move is missing. The snapshot comes from %s. Add --copy if that cluster is still"
                   + " running, or --move if it isn't")
               .formatted(RestoreTexts.origin(snapshot, comparison)));
     }

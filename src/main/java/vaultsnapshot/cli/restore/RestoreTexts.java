@@ -2,13 +2,13 @@ package vaultsnapshot.cli.restore;
 
 import static vaultsnapshot.cli.restore.Rows.row;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.Times;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.Folding;
 import vaultsnapshot.core.text.Amounts;
@@ -51,7 +51,7 @@ public final class RestoreTexts {
             snapshot.location(),
             "complete and undamaged, %s, Raft index %d"
                 .formatted(Amounts.size(snapshot.sizeBytes()), comparison.meta().index()))
-        + row("Taken", takenAt.map(time -> time + " (" + age(time) + " ago)").orElse("unknown"))
+        + row("Taken", takenAt.map(time -> Times.withAge(time, Instant.now())).orElse("unknown"))
         + row(
             "Cluster",
             "%s, version %s, %s, Raft index %d"
@@ -60,8 +60,8 @@ public final class RestoreTexts {
                     target.node().version(),
                     Amounts.count(target.addresses().size(), "node"),
                     target.node().raftAppliedIndex()))
-        + row("Kind", kind(plan))
-        + row("Data now", target.contents().describe())
+        + row("Mode", kind(plan))
+        + row("Contents", "The cluster currently has " + target.contents().describe())
         + plan.review()
             .consequences()
             .map(found -> new ConsequenceTexts(found, listAll, folding).access())
@@ -92,13 +92,13 @@ public final class RestoreTexts {
             plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")))
         + report(replacement.report(), folding)
         + row("Converted", replacement.report().converted(), folding)
-        + row("Needed", needed(comparison), String.join("\n", plan.needs()));
+        + row("Required", needed(comparison), String.join("\n", plan.needs()));
   }
 
   /** Returns whole lines that name what won't work as before. */
   public static String report(RewriteReport report, Folding folding) {
-    return row("Wider", report.wider(), folding)
-        + row("Left out", report.leftOut(), folding)
+    return row("Security", report.wider(), folding)
+        + row("Skipped", report.leftOut(), folding)
         + row("To do", report.tasks(), folding);
   }
 
@@ -106,7 +106,7 @@ public final class RestoreTexts {
   static String mounts(MountCheck check, Folding folding) {
     List<String> silent = new ArrayList<>();
     check.silent().forEach((path, error) -> silent.add(Printable.line(path + ": " + error)));
-    String mounts = row("No answer", silent, folding);
+    String mounts = row("Failing", silent, folding);
     silent.clear();
     if (check.hasUntainted()) {
       silent.add(
@@ -115,8 +115,7 @@ public final class RestoreTexts {
     }
     if (check.hasTainted()) {
       silent.add(
-          "A tainted mount was being disabled or moved when the snapshot was taken. To"
-              + " recover its data, run 'recover' with an earlier snapshot.");
+          "A 'tainted' error means that the mount was being disabled or moved when the snapshot was taken. To recover its data, run 'recover' with an earlier snapshot.");
     }
     String where =
         check.unchecked().contains("")
@@ -208,17 +207,15 @@ public final class RestoreTexts {
     }
     boolean hasPresentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
     return (hasPresentData
-            ? "Who regains access. Any access that was revoked, deleted or restricted since"
-                + " the snapshot will be restored.\n"
+            ? "This plan can't show who regains access. Any access that was revoked, deleted or restricted since the snapshot will be restored.\n"
             : "")
-        + "Whether keys or passwords were rotated since the snapshot. If so, the restore reverts Vault to the old ones, and Vault won't be able to decrypt newer ciphertexts or log in to its databases."
+        + "This plan can't show whether keys or passwords were rotated since the snapshot. If they were, the restore reverts Vault to the old ones, and Vault won't be able to decrypt newer ciphertexts or log in to its databases."
         + (hasPresentData && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
         + (review.consequences().isPresent()
             ? ""
-            : "\nWhich tokens and leases will be restored as expired. Vault will immediately"
-                + " delete their database and cloud users.")
+            : "\nThis plan can't show which tokens and leases have passed the expiry time recorded in the snapshot. Vault revokes those right after the restore, which deletes their database and cloud users.")
         + "\n"
         + reason;
   }
@@ -358,13 +355,14 @@ public final class RestoreTexts {
           + " source cluster's seal, and unseal it the same way.";
     }
     if (seal.isShamir()) {
-      return "Remove the seal '%s' from each node's configuration.".formatted(present.type());
+      return "Remove the '%s' seal stanza from each node's configuration, because the snapshot uses Shamir unseal keys."
+          .formatted(present.type());
     }
     return present.type().equals(seal.type())
         ? ("Make sure that the key %s still exists and that each node has permission to use"
                 + " it.")
             .formatted(seal.keyName())
-        : "Set the seal '%s' with the key %s in each node's configuration."
+        : "Set the seal '%s' with the key %s in each node's configuration, because only that key can unseal the restored data."
             .formatted(seal.type(), seal.keyName());
   }
 
@@ -376,19 +374,10 @@ public final class RestoreTexts {
           case OTHER_NODES -> "The snapshot was taken on other nodes.";
           case TARGET ->
               copy
-                  ? "The snapshot has the same nodes as this cluster."
+                  ? "The snapshot lists the same Raft nodes as this cluster."
                   : "The cluster's keys, seal or product (Vault or OpenBao) may have changed since the snapshot, for example in a rekey or a restore.";
         };
     return why
-        + " The snapshot will be rewritten so that this cluster keeps its current seal and"
-        + " any root tokens. This requires the keys for both the snapshot's seal and the"
-        + " cluster's.";
-  }
-
-  private static String age(Instant time) {
-    Duration age = Duration.between(time, Instant.now());
-    return age.toHours() < 48
-        ? age.toHours() + " h " + age.toMinutesPart() + " min"
-        : age.toDays() + " days";
+        + " The CLI will re-encrypt a temporary copy of the snapshot, so that this cluster keeps its current seal and any root tokens. This requires the keys for both the snapshot's seal and the cluster's.";
   }
 }

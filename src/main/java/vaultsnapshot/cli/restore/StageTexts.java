@@ -54,9 +54,7 @@ public final class StageTexts {
   /** Says whether the clients are paused, and how to end that. */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "Client requests are still paused, because these rate limit quotas couldn't be"
-          + " reset. Read and delete each one, and recreate your own quotas. Then check"
-          + " rate_limit_exempt_paths in sys/quotas/config."
+      return "Client requests are still paused, because these rate limit quotas couldn't be reset. Note each quota's settings, delete it, and recreate the ones that you had before. Then check rate_limit_exempt_paths in sys/quotas/config."
           + state.stuckLimits().stream()
               .map(Printable::shellWord)
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))

@@ -177,7 +177,7 @@ To see how it has changed, run:
       found = "Searching the bucket for clusters failed: " + failure.getMessage();
     }
     throw new InvalidInputException(
-        "Settings",
+        "Configuration error",
         "CLUSTER_NAME isn't set. Set it to the cluster's prefix in the bucket. " + found);
   }
 
@@ -194,7 +194,7 @@ To see how it has changed, run:
               "Or add --cluster NAME,",
               "which looks up the bucket in the cluster's CloudFormation stack.");
     }
-    environment.problems().throwIfAny("Settings");
+    environment.problems().throwIfAny("Configuration error");
     return new CatalogConnection(settings, connect(context, settings));
   }
 
@@ -219,7 +219,7 @@ To see how it has changed, run:
 
   /** Returns the message for a search without results. */
   public String notFound() throws InterruptedException {
-    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and the date, if you gave one.  %s"
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified.  %s"
         .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
   }
 

@@ -31,7 +31,7 @@ public final class FutureTime {
   /** Stops on a terminal. A script gets the newest snapshot, with a warning. */
   static void check(CommandContext context, String argument) throws InvalidInputException {
     if (context.terminal()) {
-      refuseAsStart(context, "Arguments", argument);
+      refuseAsStart(context, "Invalid arguments", argument);
     } else if (isFuture(context, argument)) {
       context.warn("Warning: %s. Using the newest snapshot.".formatted(explain(context, argument)));
     }

@@ -58,7 +58,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
       case UnsealNotice.HasTwoKeys _ ->
-          "The snapshot's checksums and its data are sealed with different keys. This can happen after a change of the cluster's seal key. Unless the cluster has used both keys, the snapshot has been tampered with, so don't use it.";
+          "The snapshot's checksums and its data are sealed with different keys. This can happen after a change of the cluster's seal key. Check that both keys are, or were, your cluster's seal keys. If you don't recognize one, the snapshot has been tampered with, so don't use it.";
       case UnsealNotice.NotChecked(Seal seal) ->
           "The snapshot can't be checked for tampering, because the key of its '%s' seal isn't available. Check that your cluster once used that seal and key. If it never did, the snapshot has been tampered with."
               .formatted(Printable.line((seal.type() + " " + seal.keyId()).strip()));

@@ -57,7 +57,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
         context.err().print("Enter " + next(keys) + " (hidden): ");
         context.err().flush();
       }
-      byte[] text = readLine(next(keys) + ", each on its own line" + unreadable + tried, maySkip);
+      byte[] text = readLine(next(keys) + ". Pass one key per line" + unreadable + tried, maySkip);
       if (terminal) {
         context.err().println();
       }
@@ -69,8 +69,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
       if (problem.isPresent()) {
         if (!blank) {
           unreadable =
-              ". Line %d contains no new %s. %s"
-                  .formatted(line, request.noun(), withoutPeriod(problem.get()));
+              ". The key on line %d wasn't accepted. %s"
+                  .formatted(line, withoutPeriod(problem.get()));
         }
         if (terminal) {
           context.note("Key not accepted. " + problem.get());

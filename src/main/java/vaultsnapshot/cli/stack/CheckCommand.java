@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.ExitCode;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Amounts;
@@ -110,7 +111,9 @@ public final class CheckCommand implements Callable<Integer> {
         others++;
       } else {
         table.row(
-            RecordJson.label(finding.result()).replace('-', ' '), finding.check(), finding.text());
+            DisplayNames.of(RecordJson.label(finding.result())),
+            DisplayNames.of(finding.check()),
+            finding.text());
       }
     }
     if (others > 0) {

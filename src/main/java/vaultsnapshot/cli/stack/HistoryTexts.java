@@ -87,19 +87,20 @@ final class HistoryTexts {
 
   private static String summary(String title, History history, Function<Day, Result> row) {
     List<Result> results = history.days().stream().map(row).toList();
-    return "%s passed on %d of %s, and failed on %d."
+    return "%s passed on %d of %s, and failed on %d.%s"
         .formatted(
             title,
             Collections.frequency(results, Result.GOOD),
             Amounts.count(results.size(), "day"),
-            Collections.frequency(results, Result.FAILED));
+            Collections.frequency(results, Result.FAILED),
+            results.contains(Result.NO_DATA) ? " The other days have no result." : "");
   }
 
   private static String gaps(History history) {
     if (history.gaps().isEmpty()) {
       return history.hasNoGaps() ? "The backups have no gaps." : "There is no data yet.";
     }
-    TextTable table = new TextTable().row("GAP", "FROM ABOUT", "TO ABOUT", "LENGTH");
+    TextTable table = new TextTable().row("GAP", "START (APPROX.)", "END (APPROX.)", "LENGTH");
     for (Gap gap : history.gaps()) {
       table.row(
           RecordJson.label(gap.kind()).replace('-', ' '),

@@ -35,7 +35,7 @@ final class SamOptions {
         ? context
             .cluster()
             .samConfig()
-            .orElseThrow(() -> new InvalidInputException("--config-file", "is missing."))
+            .orElseThrow(() -> new InvalidInputException("--config-file is missing."))
         : file;
   }
 

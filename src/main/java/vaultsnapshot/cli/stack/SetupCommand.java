@@ -143,7 +143,7 @@ public final class SetupCommand implements Callable<Integer> {
     }
     if (plan.missing().contains(Part.SECRET)) {
       context.print(
-          "Your Vault requests include these headers: "
+          "VAULT_HEADERS adds these HTTP headers to your Vault requests: "
               + String.join(", ", headers.byName().keySet()));
       if (dryRun) {
         context.print(
@@ -155,7 +155,7 @@ public final class SetupCommand implements Callable<Integer> {
       }
     }
     context.note(
-        "Warning: The function won't send your headers. If it reaches Vault through a gateway that requires them, add the key 'headers' to its Secrets Manager secret. See docs/setup/gateway.md.");
+        "Warning: The function won't send the HTTP headers from your VAULT_HEADERS. If it reaches Vault through a gateway that requires them, add the key 'headers' to its Secrets Manager secret. See docs/setup/gateway.md.");
     return plan;
   }
 
@@ -193,7 +193,7 @@ public final class SetupCommand implements Callable<Integer> {
           "--subnets and --security-groups",
           "must be used together, with IDs such as subnet-0a1b,subnet-2c3d and sg-4e5f");
     }
-    problems.throwIfAny("Arguments");
+    problems.throwIfAny("Invalid arguments");
     Map<String, String> parameters = new LinkedHashMap<>();
     email.ifPresent(value -> parameters.put("AlarmEmail", value));
     subnets.ifPresent(value -> parameters.put("SubnetIds", value));
@@ -208,19 +208,19 @@ public final class SetupCommand implements Callable<Integer> {
       table.row(
           plan.missing().contains(part) ? "create" : "keep",
           switch (part) {
-            case POLICY -> "the policy " + role + ", which may only read snapshots";
+            case POLICY -> "the policy '%s', which only allows taking snapshots".formatted(role);
             case LOGIN_METHOD -> "the auth method approle/";
-            case ROLE -> "the AppRole " + role;
+            case ROLE -> "the AppRole '%s'".formatted(role);
             case SECRET ->
                 "the Secrets Manager secret "
                     + plan.secretArn()
                         .orElse(
                             plan.stack()
-                                + " with new credentials"
-                                + (vault.caCertificates().isEmpty() ? "" : ", your CA")
+                                + ", containing new AppRole credentials"
+                                + (vault.caCertificates().isEmpty() ? "" : ", your CA certificate")
                                 + vault
                                     .tlsServerName()
-                                    .map(", the server name "::concat)
+                                    .map(", the TLS server name "::concat)
                                     .orElse(""));
           });
     }
@@ -245,7 +245,8 @@ public final class SetupCommand implements Callable<Integer> {
             table.text().indent(2),
             plan.nodes().isEmpty()
                 ? ""
-                : "\nThe nodes also have these addresses: " + SetupPlan.join(plan.nodes()));
+                : "\nThe cluster's nodes advertise these addresses, which aren't in VAULT_ADDR: "
+                    + SetupPlan.join(plan.nodes()));
   }
 
   private void warn(SetupPlan plan, VaultSettings vault) {

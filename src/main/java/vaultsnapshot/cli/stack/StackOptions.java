@@ -48,14 +48,14 @@ final class StackOptions {
     if (cluster.isPresent()) {
       if (namesAStack()) {
         throw new InvalidInputException(
-            "--cluster", "can't be used with --stack-name or --config-env.");
+            "--cluster can't be used with --stack-name or --config-env.");
       }
       StackFinder finder = finder(context);
       return new ChosenStack(finder.find(cluster), finder.environmentOf(cluster));
     }
     if (stackName.isPresent()) {
       if (sam.environment.isPresent()) {
-        throw new InvalidInputException("--stack-name", "can't be used with --config-env.");
+        throw new InvalidInputException("--stack-name can't be used with --config-env.");
       }
       AwsAccount account = AwsAccount.ofShell();
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
@@ -65,8 +65,8 @@ final class StackOptions {
     Optional<String> name = config.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(
-          sam.file.toString(),
-          "has no stack_name in this environment. Check --config-env, or use --stack-name.");
+          sam.file
+              + " has no stack_name in this environment. Check --config-env, or use --stack-name.");
     }
     BackupStack stack = BackupStack.require(AwsAccount.of(config), name.get());
     Optional<String> variable = context.environment().text("CLUSTER_NAME");

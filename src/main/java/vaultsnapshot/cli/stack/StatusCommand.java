@@ -138,8 +138,7 @@ public final class StatusCommand implements Callable<Integer> {
     int maxDays = ClusterMetrics.KEPT_DAYS - 1;
     if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {
       throw new InvalidInputException(
-          "--since",
-          "must be within the last %d days, because CloudWatch keeps no older metrics"
+          "--since must be within the last %d days, because CloudWatch keeps no older metrics"
               .formatted(maxDays));
     }
     return first;

@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
@@ -25,7 +28,7 @@ final class StatusTexts {
                 "LAST BACKUP",
                 "SCHEDULE",
                 "LAST AUDIT",
-                "COPY",
+                "REPLICA",
                 "RESTORE TEST",
                 "ALARMS",
                 "VERSION");
@@ -67,11 +70,16 @@ final class StatusTexts {
   }
 
   private static String cell(Health health, Instant now) {
+    // The alarms can have several states at once.
+    String state =
+        Stream.of(health.state().split(", "))
+            .map(DisplayNames::of)
+            .collect(Collectors.joining(", "));
     if (health.time().isEmpty()) {
-      return health.state();
+      return state;
     }
     String ago = length(Duration.between(health.time().get(), now)) + " ago";
-    return health.state().equals(Health.OK) ? ago : health.state() + ", " + ago;
+    return health.state().equals(Health.OK) ? ago : state + ", " + ago;
   }
 
   private static String length(Duration time) {

@@ -68,8 +68,7 @@ public final class ClusterChoice {
     Optional<String> variable = given.text(CLUSTER);
     if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
       throw new InvalidInputException(
-          "--cluster",
-          ("differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET,"
+          ("--cluster differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET,"
                   + " or omit --cluster")
               .formatted(variable.get()));
     }

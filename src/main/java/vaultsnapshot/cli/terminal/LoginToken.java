@@ -91,7 +91,7 @@ public final class LoginToken {
       problem = "can't be started";
     }
     throw new InvalidInputException(
-        "Settings",
+        "Configuration error",
         "The token helper %s %s. Correct token_helper in %s, or set VAULT_TOKEN."
             .formatted(Printable.line(program), problem, config));
   }

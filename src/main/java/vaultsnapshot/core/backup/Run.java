@@ -49,7 +49,7 @@ public final class Run {
     COMMITTED(
         "The snapshot is stored and complete, but has no receipt (its .json metadata file). The next daily backup audit will report how to create that file."),
     WITH_RECEIPT(
-        "The snapshot and its receipt are stored. The receipt is the snapshot's .json metadata file."),
+        "The snapshot and its receipt (.json metadata file) were stored before this happened, so the backup is usable."),
     /** The existing snapshot was deleted or damaged, or comes from another cluster. */
     UNUSABLE("This run stored nothing."),
     EXISTING("An earlier run had stored the snapshot, so this run stored nothing.");

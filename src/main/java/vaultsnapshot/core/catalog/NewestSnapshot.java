@@ -60,7 +60,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     }
     if (newestByCluster.size() > 1) {
       notes.accept(
-          "There are snapshots from %s clusters, for example because the cluster was rebuilt and got a new ID. Using the newest snapshot. To use a different one, specify its name. The newest of each cluster:%s"
+          "There are snapshots from %s clusters, for example because the cluster was rebuilt and got a new ID. Using the newest snapshot. To use a different one, specify its name. The newest snapshot of each cluster:%s"
               .formatted(newestByCluster.size(), String.join("", newestByCluster.values())));
     }
     return newest;

@@ -21,6 +21,12 @@ public final class InvalidInputException extends ExplainedException {
     this(source, List.of(problem));
   }
 
+  /** Creates an exception for one problem, whose sentence names the input itself. */
+  public InvalidInputException(String sentence) {
+    super(sentence);
+    this.problems = List.of(sentence);
+  }
+
   /** Returns the problems, one line each. */
   public List<String> problems() {
     return problems;

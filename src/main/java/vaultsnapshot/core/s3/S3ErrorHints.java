@@ -54,13 +54,13 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "S3 gave no reason. Common causes are expired credentials or a bucket in another region";
       case "NotImplemented", "HTTP 501" ->
           operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
-              ? "Backups need a store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
+              ? "Backups need an object store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
               : "Your S3-compatible store lacks this feature";
       case "RequestTimeTooSkewed" -> "This machine's clock is wrong. Correct it";
       case "InvalidObjectState" ->
           "The object is archived. Request it with RestoreObject, and try again when S3 has restored it";
       case "NoSuchUpload" ->
-          "The unfinished upload no longer exists. Check what else aborts uploads in this bucket";
+          "The multipart upload was aborted before it completed. Check what else aborts uploads in this bucket";
       case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
           operation == S3Operation.GET
               ? "The object was replaced in S3 while this run was using it. Find out what else writes to this prefix, then retry"

@@ -167,10 +167,10 @@ public record BucketCheck(Bucket bucket) {
     String snapshot = arn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
     List<String> missing = new ArrayList<>();
     if (!policy.denies("s3:GetObject", snapshot, "aws:SecureTransport")) {
-      missing.add("requests without TLS");
+      missing.add("unencrypted (non-TLS) requests");
     }
     if (!policy.denies("s3:PutObject", snapshot, "s3:if-none-match")) {
-      missing.add("overwriting");
+      missing.add("overwriting snapshots");
     }
     if (settings.onlyAdministratorsDelete()
         && !(policy.denies("s3:DeleteObjectVersion", snapshot, ADMINISTRATORS)
@@ -185,6 +185,7 @@ public record BucketCheck(Bucket bucket) {
     return missing.isEmpty()
         ? new Assessment(PASSED, "The bucket policy protects the snapshots.")
         : new Assessment(
-            WARNING, "The bucket policy doesn't deny " + String.join(", ", missing) + "." + APPLY);
+            WARNING,
+            "The bucket policy doesn't deny " + String.join(" or ", missing) + "." + APPLY);
   }
 }

@@ -12,7 +12,8 @@ import vaultsnapshot.core.text.RecordJson;
  */
 public record SetupReport(String cluster, String toolVersion, List<Check> checks) {
   /** The finding of a check that isn't tried although nothing is wrong. */
-  static final String AWAITS_BACKUP = "Not checked yet. Check again after a backup.";
+  static final String AWAITS_BACKUP =
+      "This check needs a stored snapshot. Take a backup, then check again.";
 
   /** The name of the check that asks Vault whether the token may read snapshots. */
   static final String SNAPSHOT_CAPABILITY = "snapshot capability";

@@ -73,7 +73,9 @@ public record ClusterContents(
             .map(kind -> kind.getKey() + " " + shorten(kind.getValue()))
             .collect(Collectors.joining("; "));
     if (known.isEmpty()) {
-      return complete ? "nothing" : "unknown, because your token lacks permission to list it";
+      return complete
+          ? "only the default mounts and policies"
+          : "contents that your token isn't allowed to list";
     }
     return known;
   }

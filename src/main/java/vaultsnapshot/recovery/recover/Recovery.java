@@ -82,7 +82,7 @@ public final class Recovery {
       for (LiveEngine engine : plan.online().engines()) {
         if (!engine.isUnchanged()) {
           throw new ExplainedException(
-              "The engine %s has changed since the plan was made. Run the command again."
+              "The mount %s has changed since the plan was made. Run the command again."
                   .formatted(Printable.line(request.show(engine.fullPath()))));
         }
       }

@@ -82,7 +82,7 @@ final class Router {
     boolean isEngine = isEngine(wanted, engine);
     Optional<ApiKind> kind = ApiKind.of(engine.mount());
     if (request.version().isPresent() && (isEngine || !kind.equals(Optional.of(ApiKind.KV)))) {
-      throw new InvalidInputException("--secret-version", "needs the path of one KV secret");
+      throw new InvalidInputException("--secret-version needs the path of one KV secret");
     }
     Optional<String> incomplete = home.whyIncomplete(engine.mount());
     if (incomplete.isPresent() && (isEngine || wanted.isFolder())) {
@@ -121,7 +121,7 @@ final class Router {
       return Optional.of(Problem.IS_NAMESPACE.note());
     }
     if (!wanted.target().startsWith(prefix)) {
-      throw new InvalidInputException("--to", "must be in the same namespace");
+      throw new InvalidInputException("--to must be in the same namespace");
     }
     for (Map.Entry<String, Note> impossible : IMPOSSIBLE.entrySet()) {
       if (wanted.asFolder().path().startsWith(prefix + impossible.getKey())) {

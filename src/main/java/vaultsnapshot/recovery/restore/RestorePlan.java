@@ -74,7 +74,8 @@ public record RestorePlan(
           "Each node needs the plugin %s%s."
               .formatted(plugin.title(), file.map(", as the file "::concat).orElse("")));
     }
-    return needs;
+    // One binary can be registered as both a secrets engine and an auth method.
+    return needs.stream().distinct().toList();
   }
 
   /** Without keys, the cluster's present devices are the best guess. */

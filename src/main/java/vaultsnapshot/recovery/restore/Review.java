@@ -85,8 +85,7 @@ public record Review(
     // New checksums would make a forged snapshot look like one of the cluster.
     if (!snapshot.get().isAuthentic()) {
       checks.add(
-          "The snapshot can't be checked for tampering, so it will be restored without"
-              + " modifications.");
+          "The snapshot can't be checked for tampering, so the CLI will send it to the cluster as is, without adapting it.");
       return Optional.empty();
     }
     return checks.attempt(() -> plain.fittedTo(declared.get(), snapshot.get()));

@@ -113,8 +113,7 @@ record OlderSnapshotCheck(
 
   private static ExplainedException unverifiable(String reason) {
     return new ExplainedException(
-        ("The snapshot can't be checked for tampering, because %s. Unless the cluster's"
-                + " seal was replaced, someone has modified the snapshot. Use another snapshot.")
+        "The snapshot can't be checked for tampering, because %s. Either the cluster's seal was replaced after the snapshot was taken, or someone has modified the snapshot. Use another snapshot."
             .formatted(reason));
   }
 }

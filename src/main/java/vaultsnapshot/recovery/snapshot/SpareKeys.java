@@ -106,8 +106,7 @@ public final class SpareKeys {
           + " are correct, the spare key has been modified.";
     }
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
-        ? "These recovery keys decrypt a spare key, but not the one for this snapshot. Enter"
-            + " the recovery keys that were valid at %s."
+        ? "These recovery keys are from before or after a rekey, and don't decrypt this snapshot. Enter the recovery keys that were valid at %s."
         : "These recovery keys are correct, but their spare key holds a different root key than the snapshot uses. If KMS still works, run 'vault-snapshot spare-key' to create a new spare key. Otherwise, use a snapshot from around the time a spare key was created: %s.";
   }
 

@@ -44,9 +44,7 @@ public final class UnknownContent {
   public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
     if (!unknown.isEmpty()) {
       throw new Refusal(
-          ("%s has content that this release of the CLI doesn't recognize: %s. It"
-                  + " can't be rewritten safely, so nothing was changed. Use a newer release, or"
-                  + " 'vault operator raft snapshot restore' (docs/reference/versions.md).")
+          "%s has content that this release of the CLI doesn't recognize: %s. This command would have to edit a copy of the snapshot and can't do that safely, so nothing was changed. Use a newer release, or 'vault operator raft snapshot restore' (docs/reference/versions.md)."
               .formatted(subject, String.join(", ", unknown)));
     }
   }

@@ -70,7 +70,7 @@ public final class Accident {
     from.namespace(namespace); // Explains if it doesn't exist.
     if (to.takenAt().isBefore(from.takenAt())) {
       throw new InvalidInputException(
-          "Arguments",
+          "Invalid arguments",
           "FROM is the later snapshot, but must be the earlier one. Specify the snapshot from before the incident first");
     }
     this.endsNow = endsNow;

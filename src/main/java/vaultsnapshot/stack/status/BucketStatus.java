@@ -20,6 +20,8 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackCheck.Finding;
+import vaultsnapshot.stack.StackCheck.Result;
 import vaultsnapshot.stack.StackVersion;
 import vaultsnapshot.stack.status.ClusterMetrics.Point;
 import vaultsnapshot.stack.status.Problem.Severity;
@@ -119,7 +121,7 @@ final class BucketStatus {
       return describeAudit(
           record.get().finishedAt(),
           problems.size(),
-          problems.stream().map("The audit found: "::concat).toList());
+          problems.stream().map("The backup audit found a problem with "::concat).toList());
     }
     // The audit of an older stack stores no record, but reports the number of its problems.
     Optional<Point> last = ClusterMetrics.of(stack).last(Metrics.AUDIT_PROBLEMS, now);
@@ -151,16 +153,16 @@ final class BucketStatus {
               "No backup audit has finished for %d hours, although it should check the snapshots in S3 daily. Read the audit function's latest entries in the stack's log group."
                   .formatted(MAX_AUDIT_AGE.toHours())));
     }
-    for (int i = 0; i < messages.size(); i++) {
-      String advice = i == messages.size() - 1 ? " " + howToAudit() : "";
-      problems.add(new Problem(Severity.WARNING, messages.get(i) + advice));
-    }
-    return new Health(state, Optional.of(time), problems);
+    messages.forEach(message -> problems.add(new Problem(Severity.WARNING, message)));
+    // A note of its own, because a problem can end with a command that people copy.
+    List<Finding> advice =
+        messages.isEmpty() ? List.of() : List.of(new Finding(Result.NOTE, "audit", howToAudit()));
+    return new Health(state, Optional.of(time), problems, advice);
   }
 
   private String howToAudit() {
     String advice =
-        "After you fix a problem, the status updates at the next backup audit. To start one now, ";
+        "Problems stay listed until the next daily backup audit. To start one after your fix, ";
     try {
       // Without the two settings, the AWS CLI starts a second audit after a minute.
       return advice

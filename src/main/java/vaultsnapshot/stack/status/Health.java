@@ -18,7 +18,7 @@ import vaultsnapshot.stack.status.Problem.Severity;
  *
  * @param state a few words, such as "switched off"
  * @param time when the backup, the audit or the test ran
- * @param findings whether the alarms reach somebody
+ * @param findings the results of extra checks, such as whether the alarms reach somebody
  */
 public record Health(
     String state, Optional<Instant> time, List<Problem> ownProblems, List<Finding> findings) {
@@ -72,7 +72,9 @@ public record Health(
     return problems;
   }
 
-  /** Returns what wasn't checked because of a missing permission. This is no problem. */
+  /**
+   * Returns advice, and what wasn't checked because of a missing permission. Neither is a problem.
+   */
   List<String> notes() {
     return findings.stream()
         .filter(finding -> finding.result() == Result.NOTE || finding.result() == Result.NOT_TRIED)

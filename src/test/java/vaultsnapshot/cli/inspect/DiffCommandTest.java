@@ -38,7 +38,7 @@ final class DiffCommandTest {
         .endsWith(
             """
             The cluster's encryption key was rotated.
-            2 added, 1 changed, 2 deleted. Not shown: 4 records of bookkeeping and rewrites.
+            2 added, 1 changed, 2 deleted. Not shown: 4 routine changes in storage (internal state, entries saved again unchanged).
             """);
   }
 

@@ -258,7 +258,8 @@ final class KvCommandTest {
     List<String> keys = List.of(KEYS.get(0), KEYS.get(1).substring(1), KEYS.get(2));
     assertThat(cli.run(keys, "kv", "list", "--snapshot", FILE)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
-        .contains("Expected unseal key 3 of 3, each on its own line. Line 2 contains no new");
+        .contains(
+            "Expected unseal key 3 of 3. Pass one key per line. The key on line 2 wasn't accepted");
   }
 
   @Test

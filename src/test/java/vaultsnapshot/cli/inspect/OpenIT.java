@@ -176,7 +176,7 @@ final class OpenIT {
   void serverContactsNoOtherSystem() throws IOException {
     assertThat(Files.readString(opened.err()))
         .contains(
-            "Mounts that could contact external systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
+            "Mounts that aren't loaded, because they could contact external systems: auth/jwt/ (jwt), rabbitmq/ (rabbitmq)",
             "including those that were later deleted")
         .contains("production, 2026-12-17T06:00:00Z, is open.");
     assertThat(leasesAtTheStart).isEmpty();

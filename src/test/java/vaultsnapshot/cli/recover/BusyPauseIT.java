@@ -88,7 +88,8 @@ final class BusyPauseIT {
       String printed = output(vault.recover(cli, snapshot, ROLE), 0);
 
       assertThat(printed)
-          .containsPattern("can't be renewed meanwhile: \\d+\n  \\d+ of auth/token/create\n")
+          .containsPattern(
+              "can't be renewed during the downtime: \\d+\n  \\d+ of auth/token/create\n")
           .contains("Recovered " + ROLE + ".")
           .doesNotContain("Warning", PauseProgress.text(Stage.REPEATING));
       assertThat(vault.has(ROLE)).isTrue();
@@ -139,7 +140,7 @@ final class BusyPauseIT {
                   vault.recover(
                       withoutMetrics(), snapshot, ROLE, "--dry-run", "--allow-lost-writes"),
                   0))
-          .contains("Only one attempt", "a rotation may happen during the downtime");
+          .contains("the CLI won't retry", "a rotation may happen during the downtime");
     } finally {
       vault.delete("database/static-roles/fixed");
     }

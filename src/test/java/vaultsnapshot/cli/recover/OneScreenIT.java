@@ -131,7 +131,7 @@ final class OneScreenIT {
     vault.write(POLICY, "{'policy':'# wrong'}");
 
     assertThat(output(run("recover", POLICY), 0))
-        .contains("1 already as in the snapshot")
+        .contains("1 already matching the snapshot")
         .doesNotContain("Search");
   }
 

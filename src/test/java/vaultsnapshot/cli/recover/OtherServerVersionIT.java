@@ -120,7 +120,7 @@ final class OtherServerVersionIT {
   void unknownMemberDoesNotStopThePlanOfAPlainRestore() throws Exception {
     String own = file(ExtraMember.addTo(Files.readAllBytes(Path.of(vault.snapshot()))));
 
-    assertThat(restore(ExitCode.SUCCESS, List.of(), own, "--dry-run")).doesNotContain("rewrites");
+    assertThat(restore(ExitCode.SUCCESS, List.of(), own, "--dry-run")).doesNotContain("re-encrypt");
   }
 
   @Test

@@ -32,6 +32,7 @@ final class PauseProgressTest {
 
     assertThat(out.toString(UTF_8).lines())
         .containsExactly(
-            "The clients have been paused for 10 s.", "The clients have been paused for 20 s.");
+            "Client requests have been paused for 10 s.",
+            "Client requests have been paused for 20 s.");
   }
 }

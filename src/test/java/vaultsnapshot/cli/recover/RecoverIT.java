@@ -521,7 +521,7 @@ final class RecoverIT {
     String file = snapshotBeforeAChange("unconfirmed");
 
     assertThat(commandLine(Map.of(), variables()).answer(keys(), "restore", file, "--yes").err())
-        .contains("--confirm: is missing");
+        .contains("--confirm is missing");
     assertThat(api.get("unconfirmed/app").data()).isEqualTo(nested("new"));
   }
 

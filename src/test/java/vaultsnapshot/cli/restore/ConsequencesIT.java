@@ -106,7 +106,7 @@ final class ConsequencesIT {
             ". Once all nodes are running",
             "After an attack",
             ". Restart Vault's clients")
-        .doesNotContain("untouched", "Unchecked", "Expired", "Forgotten", "Revoked", password);
+        .doesNotContain("untouched", "Unchecked", "Expired", "Orphaned", "Revoked", password);
     assertThat(DATABASE.accepts("app", staticPassword("app"))).isFalse();
     assertThat(admin.statusOf("database/creds/user")).hasValue(500);
     ciphertexts.forEach((path, text) -> assertThat(decrypts(path, text)).as(path).isFalse());
@@ -176,7 +176,7 @@ final class ConsequencesIT {
             "auth/token/create: 1 token",
             "database/creds/user: 1 lease",
             outcome.expiredLease(),
-            "Forgotten",
+            "Orphaned",
             "database/creds/user: 1 lease",
             outcome.laterLease(),
             "auth/approle/login (role web): 1 token",
@@ -206,7 +206,7 @@ final class ConsequencesIT {
             "auth/token/create: 1 token",
             "database/creds/user: 1 lease",
             "Unchecked")
-        .doesNotContain("Forgotten");
+        .doesNotContain("Orphaned");
   }
 
   private LeaseOutcome leaseOutcome() {

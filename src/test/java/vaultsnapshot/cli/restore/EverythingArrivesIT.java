@@ -165,7 +165,7 @@ final class EverythingArrivesIT {
   void comparisonFindsAChangeAndNothingElse(Product product) {
     assertThat(ORIGINALS.get(product).differences())
         .isNotEmpty()
-        .allMatch(difference -> difference.isNamedIn("Left out: auth/userpass/users/ann."))
+        .allMatch(difference -> difference.isNamedIn("Skipped: auth/userpass/users/ann."))
         .noneMatch(difference -> difference.isNamedIn("auth/userpass/users/an, auth/user"));
   }
 
@@ -260,7 +260,7 @@ final class EverythingArrivesIT {
             Stream.of("restricted", "listing", "values")
                 .filter(policy ->
                     moved.matches(
-                        "(?s).*\nBackup [^\n]*\n(Warning [^\n]*(\n +[^\n]*)*\n)?Wider [^\n]*(\n +[^\n]*)*sys/policies/acl/"
+                        "(?s).*\nBackup [^\n]*\n(Warning [^\n]*(\n +[^\n]*)*\n)?Security [^\n]*(\n +[^\n]*)*sys/policies/acl/"
                             + policy
                             + ".*")))
         .as(moved)
@@ -432,7 +432,7 @@ final class EverythingArrivesIT {
 
   @Test
   void newVaultCountsAsNew() {
-    assertThat(newVault().dataOfVault().out()).contains("Data now  nothing");
+    assertThat(newVault().dataOfVault().out()).contains("Contents  nothing");
   }
 
   @Test
@@ -493,7 +493,7 @@ final class EverythingArrivesIT {
     // The other lines name whole engines for other reasons.
     String report =
         output
-            .replaceFirst("(?s).*?(?=Wider|Left out|To do|$)", "")
+            .replaceFirst("(?s).*?(?=Security|Skipped|To do|$)", "")
             .replaceAll("(Requests to these|Each node).*", "");
     assertNamed(differences, report, from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
   }

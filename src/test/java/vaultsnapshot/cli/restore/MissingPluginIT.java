@@ -79,8 +79,9 @@ final class MissingPluginIT {
   void restoreNamesPluginsBeforeAndAsksThemAfter() {
     assertThat(restored.exitCode()).as(restored.err()).isEqualTo(ExitCode.FAILED);
     assertThat(restored.out())
+        .as(restored.err())
         .containsSubsequence(
-            "the plugin acme v1.0.0, as the file acme-plugin", "No answer acme/", " auth/acme/: ")
+            "the plugin acme v1.0.0, as the file acme-plugin", "Failing   acme/", " auth/acme/: ")
         .doesNotContain("Restored", "plugin auth/acme");
     assertThat(restored.out().contains(" team/acme/: ")).isEqualTo(hasNamespaces());
   }

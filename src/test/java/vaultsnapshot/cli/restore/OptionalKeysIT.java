@@ -37,7 +37,10 @@ final class OptionalKeysIT {
   void enterSkipsTheKeys() throws Exception {
     assertThat(operator.type("vault-snapshot restore --dry-run " + snapshot, false))
         .containsSubsequence(
-            "press Enter", "Unchecked", "You skipped entering the keys.", "dry run");
+            "press Enter",
+            "Unchecked",
+            "You skipped entering the keys, so these checks didn't run.",
+            "dry run");
   }
 
   @Test

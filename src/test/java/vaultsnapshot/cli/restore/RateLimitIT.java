@@ -93,6 +93,6 @@ final class RateLimitIT {
 
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
     assertThat(result.out()).contains("Recovered auth/userpass/users/ann.", "Recovered 9 items.");
-    assertThat(result.err()).containsOnlyOnce("A rate limit quota of the cluster slows");
+    assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
   }
 }

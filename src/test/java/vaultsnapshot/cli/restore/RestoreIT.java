@@ -144,7 +144,7 @@ final class RestoreIT {
             .run("restore", stagingSnapshot.toString(), "--move", "--dry-run");
     assertThat(dry.exitCode()).as(dry.err()).isZero();
     assertThat(dry.out())
-        .contains("Data now", CommandContext.DRY_RUN)
+        .contains("Contents", CommandContext.DRY_RUN)
         .doesNotContain("this is a move");
     assertUnchanged(stored);
   }
@@ -313,7 +313,7 @@ final class RestoreIT {
               ? "'awskms' with the key " + LocalAws.shared().kmsKey("staging-key")
               : "'static' with the key staging-key";
       assertThat(done.out())
-          .contains("Needed    Set the seal " + seal, "1. Set the seal " + seal)
+          .contains("Required  Set the seal " + seal, "1. Set the seal " + seal)
           .doesNotContain("Restored");
       node.kill();
       node.configure(List.of(), "staging-key");

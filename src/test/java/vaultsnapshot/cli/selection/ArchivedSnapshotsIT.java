@@ -70,7 +70,7 @@ final class ArchivedSnapshotsIT {
     assertThat(incomplete.err().lines())
         .last()
         .asString()
-        .startsWith("Warning: Changes can be missing");
+        .startsWith("Warning: Some changes may be missing");
   }
 
   private Result history() {

@@ -435,7 +435,7 @@ final class SetupIT {
   void missingMailAddressIsRefused() {
     assertThat(cli.run(YES, "setup", "--config-file", file.toString(), "--cluster-name", "main"))
         .isEqualTo(ExitCode.USAGE);
-    assertThat(cli.err()).startsWith("--email: is missing");
+    assertThat(cli.err()).startsWith("--email is missing");
   }
 
   @Test

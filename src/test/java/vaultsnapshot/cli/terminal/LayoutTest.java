@@ -58,12 +58,12 @@ final class LayoutTest {
     new Layout(80)
         .println(
             new SafeOutput(out),
-            "Warning   one\n          two\nNeeded    \u001b[31m",
+            "Warning   one\n          two\nRequired  \u001b[31m",
             Layout.Colour.NONE);
 
     assertThat(out.toString(UTF_8))
         .isEqualTo(
-            "\u001b[33mWarning   one\u001b[0m\n\u001b[33m          two\u001b[0m\nNeeded    \\u001b[31m\n");
+            "\u001b[33mWarning   one\u001b[0m\n\u001b[33m          two\u001b[0m\nRequired  \\u001b[31m\n");
   }
 
   @Test

@@ -186,7 +186,7 @@ final class BackupTest {
     bucket.before(FakeBucket.LIST, () -> bucket.before(FakeBucket.LIST, run::interrupt));
     assertThatThrownBy(() -> backup.run(EVENT))
         .isInstanceOf(InterruptedException.class)
-        .hasMessageContaining("The snapshot and its receipt are stored.");
+        .hasMessageContaining("so the backup is usable.");
   }
 
   @Test

@@ -108,10 +108,11 @@ final class BucketCheckTest {
   @Test
   void missingPolicyStatementsAreReported() throws Exception {
     policy = "{}";
-    assertThat(check("bucket: policy").finding()).contains("requests without TLS, overwriting");
+    assertThat(check("bucket: policy").finding())
+        .contains("unencrypted (non-TLS) requests or overwriting snapshots");
     policy = templatePolicy().replace("s3:if-none-match", "s3:prefix");
     assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
-    assertThat(check("bucket: policy").finding()).contains("doesn't deny overwriting.");
+    assertThat(check("bucket: policy").finding()).contains("doesn't deny overwriting snapshots.");
     policy = templatePolicy().replace("Deny", "Allow");
     assertThat(check("bucket: policy").result()).isEqualTo(WARNING);
   }
@@ -119,7 +120,8 @@ final class BucketCheckTest {
   @Test
   void statementsForAnotherFolderOrUserAreMissing() throws Exception {
     policy = templatePolicy().replace("backups/*", "backups/other/*");
-    assertThat(check("bucket: policy").finding()).contains("requests without TLS, overwriting");
+    assertThat(check("bucket: policy").finding())
+        .contains("unencrypted (non-TLS) requests or overwriting snapshots");
     policy = templatePolicy().replace("backups/*", "backups/pro?/*");
     assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
     policy = templatePolicy().replace("\"Principal\":\"*\"", "\"Principal\":{\"AWS\":\"1\"}");

@@ -76,7 +76,7 @@ final class SetupCheckTest {
     assertThat(finding(checks, "snapshot capability"))
         .isEqualTo("The token has the capabilities [read] for sys/storage/raft/snapshot.");
     assertThat(checks.checks())
-        .filteredOn(check -> check.finding().startsWith("Not checked yet"))
+        .filteredOn(check -> check.finding().startsWith("This check needs a stored snapshot"))
         .extracting(SetupReport.Check::result)
         .containsExactly(NOT_TRIED, NOT_TRIED);
     assertThat(bucket.keys()).isEmpty();

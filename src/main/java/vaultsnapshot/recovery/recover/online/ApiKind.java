@@ -74,7 +74,7 @@ public enum ApiKind {
   /** They name each other, so none is an {@link Item} that could be compared alone. */
   private static void offerIdentities(OnlineEngine source) throws IOException {
     if (source.isCopy()) {
-      throw new InvalidInputException("--to", "doesn't work for entities and groups");
+      throw new InvalidInputException("--to doesn't work for entities and groups");
     }
     for (Identity identity :
         IdentityStore.read(source.older.snapshot(), source.older.folderOf(source.engine)).all()) {

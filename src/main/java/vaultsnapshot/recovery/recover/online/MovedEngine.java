@@ -33,7 +33,8 @@ final class MovedEngine {
     LiveEngine live =
         engines
             .find(engine)
-            .orElseThrow(() -> new ExplainedException("Vault no longer has this engine."));
+            .orElseThrow(
+                () -> new ExplainedException("This secrets engine is no longer mounted in Vault."));
     if (live.fullPath().equals(engine.fullPath())) {
       return LiveComparison.of(Difference.SAME);
     }

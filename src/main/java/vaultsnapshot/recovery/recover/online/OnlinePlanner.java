@@ -157,8 +157,7 @@ public final class OnlinePlanner {
     if (!mount.hasUserData()) {
       // Every cluster has it, also if the token may use only a part of it.
       if (!first.target().startsWith(engine.fullPath())) {
-        throw new InvalidInputException(
-            "--to", "must begin with " + request.show(engine.fullPath()));
+        throw new InvalidInputException("--to must begin with " + request.show(engine.fullPath()));
       }
       return new LiveEngine(api, mount.path(), mount.description(), true);
     }

@@ -35,7 +35,8 @@ record DataFilter(
       Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
 
   private static final String LEASES = "expire/id/";
-  private static final String CONNECTING = "Mounts that could contact external systems";
+  private static final String CONNECTING =
+      "Mounts that aren't loaded, because they could contact external systems";
 
   private record KeptMount(String namespace, Mount mount) {}
 

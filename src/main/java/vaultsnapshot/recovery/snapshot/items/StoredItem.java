@@ -258,7 +258,7 @@ public final class StoredItem {
       lost.add("secret IDs");
     }
     boolean companionsDiffer = !later.companions.entrySet().containsAll(companions.entrySet());
-    return lost.isEmpty() && companionsDiffer ? List.of("stored keys") : lost;
+    return lost.isEmpty() && companionsDiffer ? List.of("key material") : lost;
   }
 
   /** Returns whether a later item is this one, and not another one with its name. */

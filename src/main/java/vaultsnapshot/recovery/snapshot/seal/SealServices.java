@@ -28,7 +28,7 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
 
   private static UnavailableKeyException unknownSeal() {
     return new UnavailableKeyException(
-        "Only these seals are supported: shamir, static, %s, transit."
+        "The CLI can only decrypt snapshots with these seal types: shamir, static, %s, transit."
             .formatted(
                 KeyService.all().stream().map(KeyService::type).collect(Collectors.joining(", "))));
   }

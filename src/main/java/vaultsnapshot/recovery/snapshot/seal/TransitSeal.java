@@ -154,9 +154,9 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
           .add("VAULT_MOUNT_PATH", "is invalid. Set it to a path such as transit or team/transit");
     }
     try {
-      environment.problems().throwIfAny("Settings");
+      environment.problems().throwIfAny("Configuration error");
       VaultSettings server = VaultVariables.settings(environment);
-      environment.problems().throwIfAny("Settings");
+      environment.problems().throwIfAny("Configuration error");
       return new Settings(server, new Secret(token), mount, List.of(keys.split(",", -1)));
     } catch (InvalidInputException invalid) {
       throw new UnavailableKeyException(

@@ -75,7 +75,8 @@ public record Policies(LiveEngine system, Products products) {
     Optional<Instant> end = policy.expiration().flatMap(Policies::time);
     if (end.filter(Instant.now()::isAfter).isPresent()) {
       throw new ExplainedException(
-          "It expired at %s. To read it, run 'vault-snapshot open'.".formatted(end.get()));
+          "This policy expired at %s, so it can't be recovered. To read it, run 'vault-snapshot open'."
+              .formatted(end.get()));
     }
     if (!products.toOpenBao()) {
       return Json.of("policy", policy.text());

@@ -216,7 +216,7 @@ public final class RecordComparison {
     ItemComparison comparison = ItemComparison.backward(then.main().orElseThrow(), presentPart);
     List<String> credentials = new ArrayList<>(then.credentialsLostIn(present));
     if (credentials.isEmpty() && hasOldCredentials && isRotated(then, present)) {
-      credentials.add("stored keys");
+      credentials.add("key material");
     }
     List<String> bound = hasOldCredentials ? List.of() : boundToPresentPassword(then, present);
     List<String> boundNames = bound.stream().map(Fields::apiName).toList();

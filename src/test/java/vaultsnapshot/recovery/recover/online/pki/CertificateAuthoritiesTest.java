@@ -63,7 +63,7 @@ final class CertificateAuthoritiesTest {
     issuer("a");
     entries.put("role/web", Json.of("issuer", "a"));
     assertThatThrownBy(() -> items().get("roles/web").comparer().compare("roles/web").write().run())
-        .hasMessageContaining("CA is missing");
+        .hasMessageContaining("is missing from the cluster");
     assertThat(vault.data()).doesNotContainKey("pki/roles/web");
   }
 
