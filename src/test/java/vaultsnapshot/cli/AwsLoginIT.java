@@ -309,7 +309,7 @@ final class AwsLoginIT {
 
   private List<String> signedBy(String before, String arguments) throws Exception {
     signatures.clear();
-    run(before, arguments, "");
+    assertThat(run(before, arguments, "")).doesNotContain("Internal error");
     return List.copyOf(signatures);
   }
 

@@ -82,6 +82,7 @@ final class MissingPluginIT {
         .as(restored.err())
         .containsSubsequence(
             "the plugin acme v1.0.0, as the file acme-plugin", "Failing   acme/", " auth/acme/: ")
+        .containsOnlyOnce("Each node needs the plugin acme")
         .doesNotContain("Restored", "plugin auth/acme");
     assertThat(restored.out().contains(" team/acme/: ")).isEqualTo(hasNamespaces());
   }

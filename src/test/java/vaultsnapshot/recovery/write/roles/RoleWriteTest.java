@@ -2,19 +2,24 @@ package vaultsnapshot.recovery.write.roles;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Optional;
+import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.TestVaultClient;
 import vaultsnapshot.recovery.snapshot.Engine;
 import vaultsnapshot.recovery.snapshot.Mount;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.write.pause.MergedItem;
+import vaultsnapshot.support.fakes.FakeVault;
 
 final class RoleWriteTest {
   private static final String ROLE = "{role_id: a, hmac_key: b, bind_secret_id: true}";
@@ -54,6 +59,30 @@ final class RoleWriteTest {
       })
   void roleThatTheServerWouldRejectKeepsThePause(String fields) {
     assertThat(plan("{}", fields)).isEmpty();
+  }
+
+  /** On a real server, no test can place another client's write between these two requests. */
+  @Test
+  void editBetweenWriteAndReadBackIsReported() {
+    RoleWrite write = plan("{token_policies: [admin]}", "{token_policies: [web]}").orElseThrow();
+    try (FakeVault node = FakeVault.start();
+        TestVaultClient client = TestVaultClient.of(node.address())) {
+      node.answer(
+          "/v1/sys/internal/ui/mounts/auth/approle/", data("{type: approle, path: 'approle/'}"));
+      node.answer("/v1/auth/approle/role/web/role-id", data("{role_id: a}"));
+      node.answer(
+          "/v1/auth/approle/role/web",
+          data("{bind_secret_id: true, token_policies: [admin]}"),
+          data("{}"),
+          data("{bind_secret_id: true, token_policies: [other]}"));
+
+      assertThatThrownBy(() -> write.run(client.client().data(new Secret("token"), "")))
+          .hasMessageContaining("reading it back shows a difference in token_policies.");
+    }
+  }
+
+  private static MockResponse data(String fields) {
+    return FakeVault.json(200, Json.of("data", JsonParser.parseString(fields)).toString());
   }
 
   private static Optional<RoleWrite> plan(String current, String wanted) {
