@@ -9,6 +9,7 @@ import vaultsnapshot.support.servers.BaoApi;
 import vaultsnapshot.support.servers.BaoSetup;
 import vaultsnapshot.support.servers.InstallGuide;
 import vaultsnapshot.support.servers.LocalCluster;
+import vaultsnapshot.support.servers.Product;
 
 /** An OpenBao with the policy and the AppRole of docs/setup/manual-setup.md. */
 public final class PreparedCluster implements AutoCloseable {
@@ -36,7 +37,7 @@ public final class PreparedCluster implements AutoCloseable {
 
   /** Starts a cluster of your own. */
   static PreparedCluster start(int nodes) {
-    return new PreparedCluster(LocalCluster.start(nodes));
+    return new PreparedCluster(LocalCluster.startWithAutopilot(Product.chosen(), nodes));
   }
 
   public LocalCluster openBao() {

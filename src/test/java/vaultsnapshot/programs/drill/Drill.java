@@ -2,7 +2,6 @@ package vaultsnapshot.programs.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +84,7 @@ public final class Drill implements AutoCloseable {
    */
   Drill(Product product, String... keys) throws IOException {
     this.autoUnseal = keys.length > 0;
-    this.cluster = LocalCluster.start(product, 3, Drill::useDefaultAutopilot, keys);
+    this.cluster = LocalCluster.startWithAutopilot(product, 3, keys);
     this.unsealKeys = cluster.keys().unsealKeys();
     this.recoveryKeys = cluster.keys().recoveryKeys();
     this.token = cluster.keys().rootToken();
@@ -108,13 +107,6 @@ public final class Drill implements AutoCloseable {
     this.terminal = new Terminal(home.path(), environment());
     new BaoSetup(cluster.admin()).kv("kv");
     writeAll(GOOD);
-  }
-
-  /** The runbooks add nodes, which only autopilot promotes to voters. */
-  private static void useDefaultAutopilot(JsonObject node) {
-    JsonObject raft = node.getAsJsonObject("storage").getAsJsonObject("raft");
-    raft.remove("autopilot_update_interval");
-    raft.remove("autopilot_reconcile_interval");
   }
 
   /** Follows all pages; ends with exit code 1 if one fails. */

@@ -70,6 +70,22 @@ public final class LocalCluster implements AutoCloseable {
     return start(product, count, _ -> {}, keys);
   }
 
+  /**
+   * Starts a cluster that promotes rejoining nodes to voters. With Vault, each restore then risks a
+   * rare deadlock, see {@link LocalNode#configureAutopilot}.
+   */
+  public static LocalCluster startWithAutopilot(Product product, int count, String... keys) {
+    return start(
+        product,
+        count,
+        node -> {
+          JsonObject raft = node.getAsJsonObject("storage").getAsJsonObject("raft");
+          raft.remove("autopilot_update_interval");
+          raft.remove("autopilot_reconcile_interval");
+        },
+        keys);
+  }
+
   /** Starts one node of OpenBao with a static key. Unlike Vault, it needs no recovery keys. */
   public static LocalCluster startWithoutRecoveryKeys(String key) {
     return start(Product.OPENBAO, Product.OPENBAO.program(), 1, _ -> {}, false, key);
