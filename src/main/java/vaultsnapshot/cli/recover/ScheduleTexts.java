@@ -70,7 +70,7 @@ final class ScheduleTexts {
             .map(problem ->
                 switch (problem) {
                   case UNREADABLE ->
-                      "it can't read the active node's sys/metrics. Give your token the capability 'read' on that path, and use a listener that serves it.";
+                      "it can't read the active node's sys/metrics. Give your token the capability 'read' on that path, and use a listener that serves it. If the node has only just become active, retry in 30 seconds.";
                   case NO_PROBE ->
                       "it can't make the test write that checks the counters in sys/metrics. Give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot.";
                   case INCOMPLETE ->

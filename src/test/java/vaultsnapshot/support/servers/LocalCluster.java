@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
 
 /**
  * A cluster of OpenBao or HashiCorp Vault with Raft storage and TLS. It is unsealed, and all nodes
@@ -317,6 +318,17 @@ public final class LocalCluster implements AutoCloseable {
     node.configureAutopilot(runs, sealKeys);
     startNode(node);
     Waiting.until("Cluster: all nodes in sys/ha-status", VOTERS_LIMIT, this::listsAllNodes);
+    Waiting.until("Cluster: the new leader's metrics", LEADER_LIMIT, this::metricsShowActiveNode);
+  }
+
+  /** They cover the last finished interval, in which the leader may still have been a standby. */
+  private boolean metricsShowActiveNode() {
+    List<Long> values =
+        Json.objects(admin().get("sys/metrics").body(), "Gauges").stream()
+            .filter(gauge -> gauge.get("Name").getAsString().endsWith(".core.active"))
+            .map(gauge -> gauge.get("Value").getAsLong())
+            .toList();
+    return !values.isEmpty() && !values.contains(0L);
   }
 
   private boolean listsAllNodes() {
