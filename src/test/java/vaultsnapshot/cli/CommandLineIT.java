@@ -116,7 +116,7 @@ final class CommandLineIT {
         copy.sourceBucket(bucket).sourceKey(key).destinationBucket(bucket).destinationKey(oldName));
     assertThat(cli.run("restore", oldName).out())
         .as("the age of the data, not of the name")
-        .containsPattern("Taken .* \\(0 h \\d+ min ago\\)");
+        .containsPattern("(?m)^Taken +\\S+ \\S+ UTC(, \\d+ minutes? ago)?$");
   }
 
   @Test

@@ -100,7 +100,7 @@ final class AlarmDeliveryIT {
   void endedSubscriptionIsUnhealthy() {
     SNS.unsubscribe(request -> request.subscriptionArn(subscription));
     assertThat(run("status", 1))
-        .contains("  no mail", EMAIL + " doesn't receive alerts", "sns subscribe");
+        .contains("  alerts undeliverable", EMAIL + " doesn't receive alerts", "sns subscribe");
     assertThat(run("check", 1)).containsOnlyOnce(EMAIL + " doesn't receive alerts");
   }
 

@@ -374,7 +374,7 @@ final class DeployIT {
       assertThat(backupOfStaging)
           .contains(
               "stored s3://" + staging.get("Bucket") + "/staging/",
-              "The backup audit found a problem with replica: ");
+              "The backup audit found a problem: replica: ");
     }
 
     @Test
@@ -409,7 +409,7 @@ final class DeployIT {
           "AWS_ENDPOINT_URL_S3=" + Objects.requireNonNull(GUARDS.get("Audit")).proxy().address();
 
       assertThat(run(s3 + " ./vault-snapshot list --cluster production"))
-          .containsPattern("damaged \\(found by the backup audit\\) +" + damaged);
+          .containsPattern("damaged, says the audit +" + damaged);
     }
 
     private List<String> problemsOfProduction() {

@@ -136,10 +136,11 @@ final class StatusIT {
       audit(stack);
       Policies policies = policyOfPage("docs/operate/status.md", "Permissions", stack);
       try (GuardedCommands reader = new GuardedCommands(policies)) {
-        assertThat(output(reader.run("status"), 1))
-            .contains("The backup audit found a problem with bucket: ", "  ok  ")
-            .containsOnlyOnce("Start an audit now")
+        Result status = reader.run("status");
+        assertThat(output(status, 1))
+            .contains("The backup audit found a problem: bucket: ", "  ok  ")
             .doesNotContain("unknown");
+        assertThat(status.err()).containsOnlyOnce("Problems stay listed until");
         assertThat(reader.run("status --since 2d").out()).contains("backups");
         assertThat(reader.guard.refused()).isEmpty();
         assertThat(reader.guard.used()).isEqualTo(policies.allowedActions());

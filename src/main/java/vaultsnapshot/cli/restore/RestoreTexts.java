@@ -334,7 +334,8 @@ public final class RestoreTexts {
   /** Returns what the cluster needs to take the snapshot and to start, unless it has that now. */
   private static String needed(ClusterComparison comparison) {
     return comparison.newCluster() && comparison.origin().seal().isShamir()
-        ? "The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison)
+        ? ("The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison))
+            .strip()
         : newSeal(comparison);
   }
 

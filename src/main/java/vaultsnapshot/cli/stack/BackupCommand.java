@@ -66,7 +66,7 @@ public final class BackupCommand implements Callable<Integer> {
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");
     try {
       List<String> problems = backup.audit();
-      problems.forEach(problem -> context.note("The backup audit found a problem with " + problem));
+      problems.forEach(problem -> context.note("The backup audit found a problem: " + problem));
       if (problems.isEmpty()) {
         context.note(
             "The backup audit passed. Any initial alarms on the new stack will clear within an hour.");

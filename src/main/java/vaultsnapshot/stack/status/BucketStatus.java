@@ -121,7 +121,7 @@ final class BucketStatus {
       return describeAudit(
           record.get().finishedAt(),
           problems.size(),
-          problems.stream().map("The backup audit found a problem with "::concat).toList());
+          problems.stream().map("The backup audit found a problem: "::concat).toList());
     }
     // The audit of an older stack stores no record, but reports the number of its problems.
     Optional<Point> last = ClusterMetrics.of(stack).last(Metrics.AUDIT_PROBLEMS, now);

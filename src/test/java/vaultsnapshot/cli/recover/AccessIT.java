@@ -333,7 +333,9 @@ final class AccessIT {
 
     assertThat(planOfRestore(new TestCommandLine(vault.variables()), snapshot))
         .containsSubsequence(
-            "Access changes", "identity/group/name/leavers: is recreated; members +lea", "Lost")
+            "The restore makes these access changes",
+            "identity/group/name/leavers: is recreated; members +lea",
+            "Lost")
         .contains(
             "users/bound: change token_bound_cidrs -192.0.2.0/24",
             "users/denied: change token_policies -no-secrets",

@@ -332,7 +332,7 @@ final class RecoverWholeIT {
       output(run(List.of(), restore()), 0);
 
       assertThat(colleague.out())
-          .contains("had paused client requests. The pause of client requests has ended.");
+          .contains("restoring it paused them again. The pause of client requests has ended.");
     }
 
     @Test

@@ -165,7 +165,7 @@ final class ConsequencesIT {
 
     assertThat(outcome.restore())
         .containsSubsequence(
-            "Access changes",
+            "The restore makes these access changes",
             "auth/userpass/users/leaver: is recreated",
             "auth/approle/role/web: secret ID becomes valid again",
             "are due",

@@ -432,7 +432,8 @@ final class EverythingArrivesIT {
 
   @Test
   void newVaultCountsAsNew() {
-    assertThat(newVault().dataOfVault().out()).contains("Contents  nothing");
+    assertThat(newVault().dataOfVault().out())
+        .contains("Contents  The cluster currently has only the default mounts and policies");
   }
 
   @Test

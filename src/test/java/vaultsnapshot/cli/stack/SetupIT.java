@@ -191,7 +191,7 @@ final class SetupIT {
     assertThat(setUp(List.of(), "--dry-run")).as(cli.err()).isZero();
     assertThat(cli.out())
         .contains(
-            "create  the policy snapshot",
+            "create  the policy 'snapshot'",
             "create  the Secrets Manager secret",
             CommandContext.DRY_RUN);
     assertThat(state()).isEqualTo(state);
@@ -426,7 +426,7 @@ final class SetupIT {
                 List.of(), "check", "--config-file", file.toString(), "--config-env", "staging"))
         .isEqualTo(ExitCode.USAGE);
     assertThat(cli.err())
-        .contains(stack + "-staging: doesn't exist in eu-central-1")
+        .contains(stack + "-staging doesn't exist in eu-central-1")
         .doesNotContain("'sam deploy'");
   }
 
