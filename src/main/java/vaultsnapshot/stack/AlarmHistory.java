@@ -73,7 +73,7 @@ public record AlarmHistory(BackupStack stack) {
     return new Finding(
         Result.FAILED,
         AlarmTopicCheck.TOPIC,
-        "CloudWatch couldn't send the alarm %s at %s: '%s'. Allow cloudwatch.amazonaws.com in the policies of the topic %s and of its KMS key. Then follow \"Send a test alert\" in docs/operate/alarms.md."
+        "CloudWatch couldn't send the notification for the alarm %s at %s: '%s'. Allow cloudwatch.amazonaws.com in the policies of the topic %s and of its KMS key. Then follow \"Send a test alert\" in docs/operate/alarms.md."
             .formatted(
                 failure.alarmName(),
                 failure.timestamp().truncatedTo(ChronoUnit.SECONDS),

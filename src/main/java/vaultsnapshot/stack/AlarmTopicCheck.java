@@ -80,7 +80,7 @@ public record AlarmTopicCheck(BackupStack stack) {
     return new Finding(
         Result.NOTE,
         "unsubscribe link",
-        "One click on the unsubscribe link in an email to %s stops all alerts to that address, and email scanners follow links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
+        "Alerts to %s could stop by accident: the unsubscribe link in each email works without authentication, and email scanners open links automatically. Follow \"Protect the subscription\" in docs/operate/alarms.md."
             .formatted(email()));
   }
 
@@ -132,11 +132,11 @@ public record AlarmTopicCheck(BackupStack stack) {
       text = email + " has confirmed its subscription.";
     } else if (states.contains(PENDING)) {
       text =
-          "%s won't receive alerts until the subscription is confirmed. Instead of clicking the link in the email from AWS Notifications, copy the link's Token parameter and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
+          "%s won't receive alerts until the subscription is confirmed. Don't click the link in the email from AWS Notifications, because confirming that way lets anyone with an alert email unsubscribe the address. Instead, copy the link's Token parameter and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
               .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
     } else {
       text =
-          "%s doesn't receive alerts, because its subscription has expired or was removed. Subscribe again, then confirm as described in docs/setup/install.md: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
+          "%s doesn't receive alerts, because its subscription has expired or was removed. Subscribe again, then confirm as described in docs/setup/install.md. To subscribe, run: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
               .formatted(
                   email,
                   stack.account().cliOptions(),

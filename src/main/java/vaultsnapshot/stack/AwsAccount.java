@@ -47,7 +47,7 @@ public record AwsAccount(String region, Optional<String> profile) {
     if (region.isEmpty()) {
       throw new InvalidInputException(
           "Configuration error",
-          "AWS_REGION isn't set, and your AWS profile has no Region. Set it to the Region of the stack and its bucket, or add for example --region eu-central-1");
+          "AWS_REGION isn't set, and your AWS profile has no Region. Specify the Region of the stack and its bucket in AWS_REGION or with --region, for example --region eu-central-1");
     }
     return new AwsAccount(region.get(), profile);
   }

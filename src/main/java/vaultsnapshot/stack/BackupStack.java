@@ -114,12 +114,12 @@ public record BackupStack(
     // A failed update has the states UPDATE_ROLLBACK_..., and leaves a stack that works.
     if (state.equals("ROLLBACK_COMPLETE") || state.equals("ROLLBACK_FAILED")) {
       throw new ExplainedException(
-          "The stack %1$s failed to create (%2$s), so CloudFormation can't update it. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. If the events mention 'MemorySize', your account has a reduced Lambda memory quota, as new accounts can: set MemoryMegabytes=512. Then delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
+          "The stack %1$s failed to create (%2$s), so CloudFormation can't update it. Find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s', and fix it. If the events mention 'MemorySize', set MemoryMegabytes=512, because new AWS accounts can have a reduced Lambda memory quota. After any fix, delete the stack with 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
               .formatted(name, state, account.cliOptions()));
     }
     if (function().isEmpty()) {
       throw new ExplainedException(
-          "The stack %s has no output SnapshotFunction. Its status is %s. %s"
+          "The stack %s isn't ready: its status is %s, and its outputs list no backup function (SnapshotFunction). %s"
               .formatted(name, state, adviceWithoutFunction()));
     }
   }
@@ -129,7 +129,7 @@ public record BackupStack(
     if (state.endsWith("_IN_PROGRESS") && !state.equals("REVIEW_IN_PROGRESS")) {
       return "Wait until CloudFormation has finished.";
     }
-    return state.equals("DELETE_FAILED") ? "Delete it again." : "Deploy it again.";
+    return state.equals("DELETE_FAILED") ? "Delete the stack again." : "Deploy the stack again.";
   }
 
   public String cluster() {
@@ -205,7 +205,7 @@ public record BackupStack(
     String found = resources(type).get(logicalId);
     if (found == null) {
       throw new ExplainedException(
-          "The stack %s has no resource %s. Deploy it again.".formatted(name, logicalId));
+          "The stack %s has no resource %s. Deploy the stack again.".formatted(name, logicalId));
     }
     return found;
   }

@@ -63,7 +63,7 @@ public record DeployTarget(
       if (profile.isPresent()) {
         return new InvalidInputException(
             "Can't determine which AWS account to use for this cluster",
-            "%s To use the account of [%s], add --profile %s"
+            "%s To use the same account as the SAM environment [%s], add --profile %s"
                 .formatted(
                     Failures.sentence(failure),
                     other.environment(),
@@ -152,7 +152,7 @@ public record DeployTarget(
       return failure;
     }
     return new ExplainedException(
-        "Can't read the secret of [%1$s]: its CredentialsSecretArn is in AWS account %2$s, but your current account is %3$s. Nothing was changed. If the cluster belongs in %2$s, select that account with --profile. Otherwise, delete the secret there, remove [%1$s] from %4$s and run setup again: follow \"If the secret is in the wrong account\" in docs/setup/sam.md. Cause: %5$s"
+        "Can't read the secret of the SAM environment [%1$s]: its CredentialsSecretArn is in AWS account %2$s, but your current account is %3$s. Nothing was changed. If the cluster belongs in %2$s, select that account with --profile. Otherwise, follow \"If the secret is in the wrong account\" in docs/setup/sam.md to delete the misplaced secret, remove [%1$s] from %4$s and run setup again. Cause: %5$s"
             .formatted(
                 config.environment(),
                 owner.get(),

@@ -69,7 +69,7 @@ record DeployedFunction(AwsAccount account, String name, Consumer<String> notes)
       }
       if (first) {
         notes.accept(
-            "Lambda is reactivating the function. Waiting for up to %d minutes."
+            "Lambda is reactivating the function, which can happen after a long idle period. Waiting for up to %d minutes."
                 .formatted(MAX_WAKE_UP.toMinutes()));
       }
       Thread.sleep(RETRY_PAUSE);

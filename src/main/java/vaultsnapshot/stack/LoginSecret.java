@@ -75,7 +75,7 @@ record LoginSecret(AwsAccount account, String id) {
       throw new InvalidInputException(
           "Can't use the existing Secrets Manager secret",
           id
-              + " is marked for deletion. Nothing was changed. Run 'aws secretsmanager restore-secret', or 'delete-secret' with --force-delete-without-recovery.");
+              + " is marked for deletion. Nothing was changed. To keep the secret, run 'aws secretsmanager restore-secret'. To delete it permanently so that setup can create a new one, run 'aws secretsmanager delete-secret' with --force-delete-without-recovery. Then run setup again.");
     }
     return found.map(DescribeSecretResponse::arn);
   }

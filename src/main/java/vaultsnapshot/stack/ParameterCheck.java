@@ -40,7 +40,7 @@ record ParameterCheck(BackupStack stack) {
           wanted.containsKey(name)
               ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy to apply the file's value, or correct the file."
                   .formatted(deployed, config.file(), value)
-              : "The stack has \"%s\", but %s doesn't set it. SAM keeps the deployed value when you remove a parameter. Add '%s=\"%s\"' to use the default, or add the deployed value, then run sam deploy."
+              : "The stack has \"%s\", but %s doesn't set it. SAM keeps the deployed value when you remove a parameter. Add '%s=\"%s\"' to parameter_overrides to return to the default, or add the deployed value to keep it. Then run sam deploy."
                   .formatted(deployed, config.file(), name, value);
       findings.add(new Finding(Result.WARNING, name, text));
     }
@@ -54,7 +54,7 @@ record ParameterCheck(BackupStack stack) {
           new Finding(
               Result.NOTE,
               "schedule",
-              "Schedule is none, so you must trigger backups with your own scheduler."));
+              "The stack parameter Schedule is none, so you must trigger backups with your own scheduler."));
     }
     Schedule schedule = new Schedule(stack.parameter("Schedule"));
     Optional<Duration> interval = schedule.longestInterval();

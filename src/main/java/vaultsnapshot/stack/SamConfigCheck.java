@@ -42,7 +42,7 @@ record SamConfigCheck(SamConfig config) {
               new Finding(
                   Result.NOTE,
                   "s3_prefix",
-                  "This stack shares its deployment package with [%s], so running 'sam delete' on either stack deletes the package for both. Give each its own s3_prefix in %s, and deploy both."
+                  "This stack shares its deployment package with the stack of the SAM environment [%s], so running 'sam delete' on either stack deletes the package for both. Give each its own s3_prefix in %s, and deploy both."
                       .formatted(other.environment(), config.file())));
         }
       }

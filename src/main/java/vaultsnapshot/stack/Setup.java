@@ -154,7 +154,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     String advice =
         config.isUsed()
             ? adviceIfOwn
-            : "The secret may belong to another cluster, whose backups would stop if you overwrote it. To give this cluster its own secret and stack, choose a new name with --config-env. If the secret does belong to this cluster, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
+            : "The secret may belong to another cluster, whose backups would stop if you overwrote it. To give this cluster its own secret and stack, choose a new SAM environment name with --config-env. If the secret does belong to this cluster, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
     return new InvalidInputException(
         "Can't use the existing Secrets Manager secret",
         "%s %s. Nothing was changed. %s".formatted(arn, problem, advice));

@@ -29,7 +29,7 @@ public record SetupRequest(
           && !used.parameters().keySet().containsAll(List.of("ClusterName", SamConfig.SECRET))) {
         throw new InvalidInputException(
             file.toString(),
-            "[%s] lacks ClusterName or CredentialsSecretArn, so setup can't tell which cluster it backs up. 'sam deploy --save-params' keeps only the parameters on its command line. Add the missing ones: 'vault-snapshot check' shows the deployed values."
+            "[%s] lacks ClusterName or CredentialsSecretArn, so setup can't tell which cluster it backs up. Add the missing parameters to its parameter_overrides. 'vault-snapshot check' shows the deployed values. A possible cause is 'sam deploy --save-params', which keeps only the parameters on its command line."
                 .formatted(used.environment()));
       }
       if (cluster.equals(used.parameters().get("ClusterName"))) {
@@ -47,7 +47,7 @@ public record SetupRequest(
     if (!own.contains(config.environment()) && isTaken(config)) {
       throw new InvalidInputException(
           file.toString(),
-          "the environment %s or its stack %s belongs to another cluster, whose backups would stop if you reused it. Choose a new environment name with --config-env."
+          "the SAM environment [%s] or its stack '%s' belongs to another cluster, whose backups would stop if you reused it. Choose a new environment name with --config-env."
               .formatted(config.environment(), stack(config)));
     }
     return config;

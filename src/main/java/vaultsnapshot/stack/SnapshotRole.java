@@ -65,13 +65,13 @@ record SnapshotRole(VaultSession admin, String name) {
     if (policy.isEmpty()) {
       missing.add(Part.POLICY);
     } else if (!rules(policy.get()).equals(rules(POLICY))) {
-      throw conflict("The policy '" + name + "'", "has different rules");
+      throw conflict("The policy '" + name + "'", "has different rules than setup needs");
     }
     Optional<JsonObject> mount =
         data().read("sys/auth").flatMap(all -> Json.object(all, MOUNT + "/"));
     if (mount.isPresent() && !Json.text(mount.get(), "type").equals(Optional.of(MOUNT))) {
       throw new InvalidInputException(
-          "auth/approle/ is a different type of auth method. Nothing was changed. To mount AppRole at another path, follow docs/setup/manual-setup.md.");
+          "Setup needs AppRole at auth/approle/, but a different type of auth method is mounted there. Nothing was changed. To mount AppRole at another path, follow docs/setup/manual-setup.md.");
     }
     Optional<JsonObject> role = mount.isEmpty() ? Optional.empty() : data().read(rolePath());
     if (mount.isEmpty()) {
@@ -82,7 +82,7 @@ record SnapshotRole(VaultSession admin, String name) {
     } else if (!differences(role.get()).isEmpty()) {
       throw conflict(
           "The AppRole '" + name + "'",
-          "has different values for " + String.join(", ", differences(role.get())));
+          "has different values than setup needs for " + String.join(", ", differences(role.get())));
     }
     return missing;
   }
@@ -130,8 +130,8 @@ record SnapshotRole(VaultSession admin, String name) {
     }
     if (!denied.isEmpty()) {
       throw new ExplainedException(
-          "Your token lacks the capability %s for %s. Nothing was changed. Log in to the root namespace as an administrator."
-              .formatted(capability.replace("|", " or "), String.join(", ", denied)));
+          "Your token lacks the capability '%s' for %s. Nothing was changed. Log in to the root namespace as an administrator."
+              .formatted(capability.replace("|", "' or '"), String.join(", ", denied)));
     }
   }
 

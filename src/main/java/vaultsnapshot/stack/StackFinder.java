@@ -84,10 +84,10 @@ public record StackFinder(List<SamConfig> clusters) {
           "No stack in %s backs up %s. Check the Region and your AWS profile.%s"
               .formatted(
                   account.region(),
-                  cluster.orElse("a cluster"),
+                  cluster.map(name -> "the cluster '" + name + "'").orElse("a cluster"),
                   all.isEmpty()
                       ? " Without a stack, 'vault-snapshot snapshot' takes a backup from this machine."
-                      : " The stacks there back up: " + others));
+                      : " Clusters with a stack in this Region: " + others));
     }
     if (matching.size() > 1) {
       throw ambiguous(

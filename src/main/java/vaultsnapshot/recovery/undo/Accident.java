@@ -71,7 +71,7 @@ public final class Accident {
     if (to.takenAt().isBefore(from.takenAt())) {
       throw new InvalidInputException(
           "Invalid arguments",
-          "FROM is the later snapshot, but must be the earlier one. Specify the snapshot from before the incident first");
+          "The snapshots are in the wrong order: FROM was taken after TO. Specify the snapshot from before the incident first");
     }
     this.endsNow = endsNow;
     this.older = new Engines(from);

@@ -76,7 +76,7 @@ public final class ChoiceCheck {
               .orElse("");
       throw new InvalidInputException(
           option,
-          "nothing has changed at %s between these snapshots. Type the path as 'diff' prints it%s"
+          "nothing has changed at %s between these snapshots. The path may have a typo. Type the path as 'diff' prints it%s"
               .formatted(Printable.line(unknown.get().typedIn(choice.namespace())), meant));
     }
   }

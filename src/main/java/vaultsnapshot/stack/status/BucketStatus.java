@@ -150,7 +150,7 @@ final class BucketStatus {
       problems.add(
           new Problem(
               Severity.WARNING,
-              "No backup audit has finished for %d hours, although it should check the snapshots in S3 daily. Read the audit function's latest entries in the stack's log group."
+              "No backup audit has finished for %d hours. The audit should check the snapshots in S3 once a day. To find the cause, read the audit function's latest entries in the stack's log group."
                   .formatted(MAX_AUDIT_AGE.toHours())));
     }
     messages.forEach(message -> problems.add(new Problem(Severity.WARNING, message)));
@@ -162,7 +162,7 @@ final class BucketStatus {
 
   private String howToAudit() {
     String advice =
-        "Problems stay listed until the next daily backup audit. To start one after your fix, ";
+        "Problems that the daily backup audit found stay listed until it runs again, even if you have fixed them. To start an audit now, ";
     try {
       // Without the two settings, the AWS CLI starts a second audit after a minute.
       return advice

@@ -67,14 +67,14 @@ public record StatusReader(BackupStack stack, boolean pathStyle, Instant now) {
       return Health.bad(
               "failed",
               Severity.WARNING,
-              "The last restore test failed. Read the output of its job, fix the cause, and run it again.")
+              "The last restore test failed. Read the output of the job that ran the test, fix the cause, and run the test again.")
           .at(time);
     }
     if (maxAge.isPresent() && time.plus(maxAge.get()).isBefore(now)) {
       return Health.bad(
               "overdue",
               Severity.WARNING,
-              "The last restore test is older than RestoreTestDays (%d). Check that its job still runs."
+              "The last restore test is older than RestoreTestDays (%d). Check that your scheduled restore test job still runs (see docs/operate/restore-test.md)."
                   .formatted(maxAge.get().toDays()))
           .at(time);
     }

@@ -245,12 +245,12 @@ public record KvSecrets(Namespace namespace) {
               .formatted(path));
     }
     return Optional.of(
-        "The snapshot doesn't contain version %d of %s, only %s.%s Choose another version with --secret-version, or an earlier snapshot with --snapshot."
+        "The snapshot doesn't contain version %d of %s. Available versions: %s.%s Choose another version with --secret-version, or an earlier snapshot with --snapshot."
             .formatted(
                 number,
                 path,
                 metadata.readableVersions(),
-                metadata.describe(number).isPresent() ? " That version was destroyed." : ""));
+                metadata.describe(number).isPresent() ? " Version " + number + " was destroyed before the snapshot was taken." : ""));
   }
 
   private KvMount mountOf(String path) throws IOException {

@@ -95,7 +95,7 @@ final class AwsKms implements KeyService {
 
   private static String describeReplica(SdkException failure, String replicaArn) {
     if (failure instanceof NotFoundException) {
-      return (" The replica key %s doesn't exist. If the key is replicated elsewhere, set"
+      return (" The CLI also tried your Region, but the replica key %s doesn't exist. If the key is replicated elsewhere, set"
               + " AWS_REGION to a replica's Region.")
           .formatted(replicaArn);
     }

@@ -86,13 +86,13 @@ public final class EnteredKeys implements AutoCloseable {
     }
     if (!found.isEmpty()) {
       return request.kind() == KeyRequest.Kind.STATIC
-          ? "It is a recovery key, which can't decrypt a snapshot. Enter the static seal key"
+          ? "It looks like a recovery key, which can't decrypt a snapshot. Enter the static seal key"
               + " from the server's configuration."
           : "It is incomplete, or belongs to a cluster with a different number of %ss."
               .formatted(request.noun());
     }
     return decoded.length > MIN_PGP_BYTES
-        ? "It is too long. If it is encrypted with PGP, decrypt its base64 form with 'base64 -d | gpg -d'."
+        ? "It is too long, so it may still be encrypted with PGP. If so, pipe its base64 form through 'base64 -d | gpg -d', and enter the result."
         : "Enter the complete key, in hexadecimal or base64.";
   }
 

@@ -53,7 +53,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   @Override
   public String wrongKeyAdvice() {
-    return "This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to key_name from the cluster's seal block. If the snapshot was sealed with a different key than the cluster uses now, list both names in any order: KEY1,KEY2."
+    return "This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to the key_name in the seal block of the cluster's configuration. If the snapshot was sealed with a different key than the cluster uses now, list both names in any order: KEY1,KEY2."
         .formatted(PREFIX);
   }
 
@@ -72,7 +72,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     Settings settings = settings();
     String key =
         decrypt(settings, like)
-            .orElseThrow(() -> new UnavailableKeyException("The transit key was replaced."))
+            .orElseThrow(() -> new UnavailableKeyException("The transit key no longer decrypts the snapshot. Check whether someone replaced the key on the transit server while this command was running."))
             .key();
     Secret plaintext = new Secret(Base64.getEncoder().encodeToString(content));
     VaultResponse response = send(settings, "encrypt/" + key, "plaintext", plaintext);
@@ -121,7 +121,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
 
   private static String advice(VaultResponse response) {
     return response.body().contains("too old")
-        ? "Decryption requires an older version of the transit key. On the transit server,"
+        ? "Decryption requires an older version of the transit key, which is disabled. On the transit server,"
             + " lower the key's min_decryption_version."
         : ("Check that the transit server is unsealed and has the key, and that %sTOKEN has"
                 + " the 'update' capability on %s.")

@@ -45,7 +45,7 @@ public final class StoredJson {
     return Json.object(new String(json, StandardCharsets.UTF_8))
         .orElseThrow(() ->
             new ExplainedException(
-                ("%s can't be read. It must be a JSON object nested at most %,d levels" + " deep.")
+                "%s can't be read. Its stored value isn't a JSON object, or is nested more than %,d levels deep."
                     .formatted(name, Json.MAX_DEPTH)));
   }
 
@@ -78,7 +78,7 @@ public final class StoredJson {
   public static ExplainedException unknownForm(String name) {
     return new ExplainedException(
         ("%s is stored in a format that this version of the CLI doesn't recognize."
-                + " Use a newer version, or another snapshot.")
+                + " Upgrade the CLI, or use another snapshot.")
             .formatted(Printable.line(name)));
   }
 }

@@ -79,7 +79,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       return unsealWithSeal(snapshot, owner);
     } catch (UnavailableKeyException onlyForThisSnapshot) {
       throw DamagedArchiveException.unusable(
-          "the cluster's KMS key is available but doesn't decrypt %s, so the snapshot is from another cluster or was tampered with. A spare key is only used if the KMS key is unavailable"
+          "the cluster's KMS key is available but doesn't decrypt %s, so the snapshot is from another cluster or was tampered with. The CLI didn't fall back to your spare key, because it does so only when the KMS key is unavailable"
               .formatted(Printable.line(snapshot.location())));
     }
   }

@@ -27,7 +27,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 public final class ItemReadBack {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
   private static final String OTHER_PLACE =
-      "This server version may expect the item at a different storage path. Read the item with 'vault-snapshot open', and write it through the API (docs/reference/versions.md).";
+      "server version may expect the item at a different storage path (see docs/reference/versions.md). Read the item from the snapshot with 'vault-snapshot open', then write it to the cluster through the API.";
 
   private final List<ExpectedItem> items;
 
@@ -83,7 +83,7 @@ public final class ItemReadBack {
   private Optional<String> findProblem(String path, VaultResponse answer) {
     if (answer.isNotFound()) {
       return Optional.of(
-          "%s was written to Vault's storage, but reading it through the API returns 404. A client may have just deleted it. %s"
+          "%s was written to Vault's storage, but reading it through the API returns 404. Unless a client has just deleted it, this %s"
               .formatted(path, OTHER_PLACE));
     }
     if (answer.status() == 400 || answer.status() == 500) {
@@ -94,7 +94,7 @@ public final class ItemReadBack {
     return hash(answer)
         .filter(hash -> hash.equals(earlierAnswers.get(path)))
         .map(_ ->
-            "%s was written to Vault's storage, but the API still returns the same item as before. %s"
+            "%s was written to Vault's storage, but the API still returns the same item as before the write. This %s"
                 .formatted(path, OTHER_PLACE));
   }
 

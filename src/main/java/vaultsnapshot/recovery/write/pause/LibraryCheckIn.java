@@ -35,7 +35,7 @@ public final class LibraryCheckIn {
       return Optional.empty();
     } catch (VaultException failure) {
       return Optional.of(
-          "The recovered accounts of %slibrary/%s can't be checked out, because checking them in failed: %s. Fix that, then run: vault write %s service_account_names=%s"
+          "The recovered accounts of %slibrary/%s can't be checked out yet. They need a check-in to get working passwords, and the CLI's check-in failed: %s. Fix that, then run: vault write %s service_account_names=%s"
               .formatted(
                   engine,
                   library,

@@ -196,7 +196,7 @@ public final class PausedRestore {
     ClientPause.requireNone(beforePause.data(""));
     if (!RateLimits.read(beforePause.data("")).equals(plan.cluster().limits())) {
       throw new ExplainedException(
-          "The rate limits have changed since the plan was made. Run the command again.");
+          "Vault's rate limits have changed since the plan was made. Run the command again.");
     }
   }
 
@@ -229,7 +229,7 @@ public final class PausedRestore {
       }
     }
     throw new ExplainedException(
-        "The cluster kept writing to storage even though client requests were blocked. The recovery was canceled, because it would have discarded these writes. Try again at a quieter time, or add --allow-lost-writes.");
+        "The cluster kept writing to storage even though client requests were blocked. The recovery was canceled, because it would have discarded these writes. Try again at a quieter time, or add --allow-lost-writes to accept losing them.");
   }
 
   /** Writes the backup and the merged snapshot. */

@@ -85,7 +85,7 @@ public final class RestoredMount {
       Optional<String> error = MountCheck.findError(api, mount.path());
       if (error.isPresent()) {
         return List.of(
-            "%s doesn't respond: %s. Check that each node has the plugin %s, and read the active node's log."
+            "%s doesn't respond, although it is mounted: %s. Check that each node has the plugin %s, and read the active node's log."
                 .formatted(mount.path(), error.get(), Plugin.of(mount).title()));
       }
       return List.of();
@@ -144,7 +144,7 @@ public final class RestoredMount {
     } catch (VaultException failure) {
       String path = engine + "config/" + name;
       return Optional.of(
-          "%s can't connect: %s. If the database password has changed since the snapshot, give Vault the current password: vault write %s password=-"
+          "%s can't connect to its database: %s. If the database password has changed since the snapshot, give Vault the current password: vault write %s password=-"
               .formatted(path, failure.getMessage(), api.arguments(path)));
     }
   }
