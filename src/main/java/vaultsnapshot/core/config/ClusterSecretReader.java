@@ -127,14 +127,14 @@ final class ClusterSecretReader {
         .map(known ->
             "looks like a misspelling of "
                 + naming.apply(known)
-                + ". Correct, rename or remove it");
+                + ". Correct the key's name. If the key is for something else, rename or remove it");
   }
 
   /** Rejects unknown keys if one of them could hold the credential that the login lacks. */
   private void requireCompleteLogin(Login login, String unknownKeys) {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
     if (login instanceof Login.AppRole && !has("secret_id")) {
-      problems.add(naming.apply("secret_id"), problem + "Add secret_id, or remove those keys");
+      problems.add(naming.apply("secret_id"), problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
     } else if (login instanceof Login.Aws
         && Stream.of("method", "server_id", "sts_region").noneMatch(this::has)) {
       problems.add(

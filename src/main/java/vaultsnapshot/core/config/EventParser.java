@@ -84,7 +84,7 @@ record EventParser(
     JsonObject detail = object("detail", String.valueOf(event.get("detail")));
     for (String key : detailKeys) {
       if (event.has(key) && detail.has(key)) {
-        problems.add(key, "is set twice. Keep only the value under \"detail\"");
+        problems.add(key, "is set twice in the event. Keep only the value under \"detail\"");
       } else if (event.has(key)) {
         detail.add(key, event.get(key));
       }

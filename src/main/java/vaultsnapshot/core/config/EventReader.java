@@ -104,7 +104,7 @@ public final class EventReader {
     if (!unknown.isEmpty()) {
       problems.add(
           "detail",
-          "has unknown keys: %s. Use only %s"
+          "has unknown keys: %s. The event's \"detail\" object accepts only: %s"
               .formatted(Problems.firstOf(unknown, ", "), String.join(", ", known)));
     }
   }
@@ -139,7 +139,7 @@ public final class EventReader {
     if (given.isPresent() && label.isEmpty()) {
       problems.add(
           "detail.label",
-          "is '%s'. %s, and must be a JSON string".formatted(given.get(), Labels.ADVICE));
+          "is '%s'. %s. The label must be a JSON string".formatted(given.get(), Labels.ADVICE));
     }
     return label;
   }

@@ -90,10 +90,10 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
     if (answer.message().contains("staging label")) {
       return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
     } else if (answer.code().startsWith("ResourceNotFoundException")) {
-      return ". Correct CREDENTIALS_SECRET. For a secret in another account or Region, use the full ARN";
+      return ". Correct CREDENTIALS_SECRET (stack parameter CredentialsSecretArn). For a secret in another account or Region, use the full ARN";
     } else if (answer.code().startsWith("AccessDenied")
         || answer.code().startsWith("DecryptionFailure")) {
-      return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key, and that CredentialsSecretArn ends with the six random characters that Secrets Manager appends to the secret's name";
+      return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key. The stack parameter CredentialsSecretArn must be the full ARN, which ends with the six random characters that Secrets Manager appends to the secret's name";
     }
     return "";
   }

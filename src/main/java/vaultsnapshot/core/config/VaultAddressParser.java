@@ -79,7 +79,7 @@ public final class VaultAddressParser {
     String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
     boolean http = scheme.equals("http");
     rejectIf(!http && !scheme.equals("https"), "is not https");
-    rejectIf(http && !isLoopback(uri), "uses http, which isn't encrypted");
+    rejectIf(http && !isLoopback(uri), "uses http (unencrypted)");
     String digits = Optional.ofNullable(authority.group(2)).orElse("");
     int port = digits.isEmpty() ? http ? 80 : 443 : Integer.parseInt(digits);
     rejectIf(port == 0 || port > 65_535, "has a port out of range");

@@ -189,12 +189,12 @@ public record Bucket(S3Client s3, StorageSettings settings, Instant deadline) {
       body.abort();
     } catch (IOException | SdkException failure) {
       throw BucketException.temporary(
-          "%s: the connection broke before all %s bytes were read: %s"
+          "%s: the connection broke before all %s bytes were read: %s. Check the network connection to S3, then retry"
               .formatted(settings.location(key), body.response().contentLength(), failure),
           failure);
     }
     throw new BucketException(
-        "%s: the object is larger than the maximum of %s bytes. Check whether another program wrote it"
+        "%s: the object is larger than the maximum of %s bytes that vault-snapshot accepts for this kind of file. Check whether another program wrote it"
             .formatted(settings.location(key), maxBytes));
   }
 

@@ -97,7 +97,7 @@ public final class ResumingObjectReader extends BulkReadInputStream {
   }
 
   private String message(Exception failure) {
-    return "%s: reading stopped after %s of %s bytes: %s"
+    return "%s: reading stopped after %s of %s bytes: %s. Check the network connection to S3, then retry"
         .formatted(version.location(), readBytes, sizeBytes(), failure);
   }
 }

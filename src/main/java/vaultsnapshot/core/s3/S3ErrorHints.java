@@ -41,7 +41,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException",
           "HTTP 301" ->
-          "The bucket is in %s. Use a bucket in the function's region. On the command line, set AWS_REGION to the bucket's region"
+          "The bucket is in %s. The Lambda function needs a bucket in its own region. For the CLI, set AWS_REGION to the bucket's region"
               .formatted(
                   answer.header(REGION_HEADER).map("the region "::concat).orElse("another region"));
       case "ExpiredToken",
@@ -58,9 +58,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
               : "Your S3-compatible store lacks this feature";
       case "RequestTimeTooSkewed" -> "This machine's clock is wrong. Correct it";
       case "InvalidObjectState" ->
-          "The object is archived. Request it with RestoreObject, and try again when S3 has restored it";
+          "The object is archived. Retrieve it with 'aws s3api restore-object', and try again when S3 has restored it";
       case "NoSuchUpload" ->
-          "The multipart upload was aborted before it completed. Check what else aborts uploads in this bucket";
+          "The multipart upload was aborted before it completed. Check whether a lifecycle rule or another program aborts uploads in this bucket";
       case "PreconditionFailed", "ConditionalRequestConflict", "OperationAborted" ->
           operation == S3Operation.GET
               ? "The object was replaced in S3 while this run was using it. Find out what else writes to this prefix, then retry"
@@ -81,7 +81,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   /** S3 gives each answer a request ID. */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
-        ? "The response has no request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY. If S3 sent it: "
+        ? "The response has no request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY. If the error did come from S3: "
         : "";
   }
 

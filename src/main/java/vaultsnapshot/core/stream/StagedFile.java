@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.text.Amounts;
 
 /**
  * Stores what is written to it in a temporary file, which you can read several times. Closing it
@@ -118,8 +119,8 @@ public final class StagedFile extends OutputStream {
     long usable = freeSpace.getAsLong();
     if (usable < needed) {
       throw new ExplainedException(
-          "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another directory. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
-              .formatted(directory, needed, usable));
+          "%s is too small for the snapshot: it has %s free, and needs at least %s more. Set TMPDIR to another directory. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
+              .formatted(directory, Amounts.size(usable), Amounts.size(needed - usable)));
     }
     allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }

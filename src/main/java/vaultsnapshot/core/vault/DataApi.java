@@ -210,7 +210,7 @@ public record DataApi(
       throw response.failure(
           response.body().contains("invalid token")
               ? VaultErrorHints.INVALID_TOKEN
-              : "If your token has expired, run 'vault login'. Check the path, and that 'vault secrets list' shows its engine. The token must be allowed to read and write the secret, and to read its metadata");
+              : "Check that your token's policy allows this request. If your token has expired, run 'vault login'. To recover a secret, the token must be allowed to read and write the secret, and to read its metadata. A wrong path also returns 403: for a secret, check that 'vault secrets list' shows its engine");
     }
     if (response.status() == 404) {
       throw response.failure("Check the path, and that 'vault secrets list' shows its engine");

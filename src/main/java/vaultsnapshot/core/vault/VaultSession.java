@@ -197,7 +197,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       return switch (token.kind()) {
         case GIVEN -> renew();
         case BATCH ->
-            new RevocationResult.NotNeeded("Vault can't revoke batch tokens; they expire");
+            new RevocationResult.NotNeeded("Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
         case SERVICE, LIMITED -> revoke();
       };
     } finally {
@@ -211,7 +211,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     try {
       TokenStatus status = tokenStatus();
       if (status.isLimited() || !status.expires()) {
-        return new RevocationResult.NotNeeded("The token comes from the Secrets Manager secret.");
+        return new RevocationResult.NotNeeded("The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
     } catch (VaultException unknown) {
       // The token's policy may allow only the renewal.
@@ -219,7 +219,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     try {
       send(VaultOperation.RENEW).requireSuccess();
       return new RevocationResult.NotNeeded(
-          "The token comes from the Secrets Manager secret. Each run renews it.");
+          "The token comes from the Secrets Manager secret. Each run renews the token instead of revoking it, because the next backup reuses it.");
     } catch (VaultException failure) {
       return new RevocationResult.NotRenewed(failure.getMessage());
     }

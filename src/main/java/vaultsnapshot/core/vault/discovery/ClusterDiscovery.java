@@ -139,7 +139,7 @@ public final class ClusterDiscovery {
   private void requireSingleCluster() throws VaultException {
     if (nodes.stream().map(NodeStatus::clusterId).distinct().count() > 1) {
       throw new VaultException(
-          "VAULT_ADDR contains addresses of several clusters: %s. Use one function and one Secrets Manager secret for each cluster"
+          "VAULT_ADDR contains addresses of several clusters: %s. List only one cluster's nodes in VAULT_ADDR. Use one function and one Secrets Manager secret for each cluster"
               .formatted(
                   Problems.firstOf(
                       nodes.stream()

@@ -68,10 +68,10 @@ public final class ConnectionErrorMapper {
       case SocketTimeoutException _ when operation == VaultOperation.SNAPSHOT ->
           late + ". Vault reads its whole database before it responds. Check the load on the node";
       case SocketTimeoutException _ -> late;
-      case NoHttpResponseException _ -> "the server closed the connection without a response";
+      case NoHttpResponseException _ -> "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
       // A server with TLS closes the connection when it gets a long request without TLS.
       case SocketException _ when address.getScheme().equals("http") ->
-          closed + "If it uses TLS, set VAULT_ADDR to its https:// address";
+          closed + "If the server uses TLS, set VAULT_ADDR to its https:// address";
       // The server refuses a client certificate after the TLS handshake, and closes the connection.
       case SocketException _ when !operation.transfersSnapshot() -> closed + CLIENT_CERTIFICATE;
       default -> "the request failed: " + failure.getMessage();
@@ -84,7 +84,8 @@ public final class ConnectionErrorMapper {
     String message = String.valueOf(rootCause.getMessage()).replaceFirst("\\.$", "");
     String hint =
         switch (rootCause) {
-          case EOFException _, SocketTimeoutException _ -> "";
+          case EOFException _, SocketTimeoutException _ ->
+              "Check the node's log, and any load balancer or firewall in front of the node";
           case SocketException _ -> CLIENT_CERTIFICATE;
           case CertificateExpiredException _ -> "The server's certificate has expired. Renew it";
           case CertificateNotYetValidException _ ->
@@ -94,14 +95,14 @@ public final class ConnectionErrorMapper {
               wrongName(settings, address);
           case SSLPeerUnverifiedException _ -> wrongName(settings, address);
           case GeneralSecurityException _ when message.contains("not a CA certificate") ->
-              "The certificate in ca_cert can't sign other certificates, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert";
+              "The certificate in ca_cert can't sign other certificates, because it lacks CA:TRUE. Create a new CA, or store the server's own certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT)";
           case GeneralSecurityException _ when !settings.caCertificates().isEmpty() ->
-              "No CA in ca_cert signed the certificate that the server sent. Add the intermediate certificate to ca_cert, or the right root certificate (command line: VAULT_CACERT)";
+              "The server's certificate wasn't signed by any CA that you configured. Add the missing intermediate or root certificate to ca_cert in the Secrets Manager secret (command line: VAULT_CACERT)";
           case GeneralSecurityException _ ->
               "If a private CA signed the server's certificate, store the CA's root certificate as ca_cert in the Secrets Manager secret (command line: VAULT_CACERT). If a public CA signed it, add the CA's intermediate certificate to Vault's tls_cert_file";
           default -> "Check that the port uses TLS. " + CLIENT_CERTIFICATE;
         };
-    String text = hint.isEmpty() ? message : message + ". " + hint;
+    String text = message + ". " + hint;
     return rootCause instanceof IOException && !(rootCause instanceof SSLException)
         ? VaultException.broken(
             prefix + "the TLS connection was interrupted: " + text, true, failure)
@@ -111,7 +112,7 @@ public final class ConnectionErrorMapper {
   private static String wrongName(VaultSettings settings, URI address) {
     return (settings.addresses().contains(address)
             ? "In VAULT_ADDR, use a name from the certificate"
-            : "This address is the api_addr of a node. Correct api_addr, or add the address to the certificate")
+            : "A node advertises this address as its api_addr, but the certificate doesn't match it. Correct api_addr, or add the address to the certificate")
         + ". Or set tls_server_name in the Secrets Manager secret (command line: VAULT_TLS_SERVER_NAME)";
   }
 

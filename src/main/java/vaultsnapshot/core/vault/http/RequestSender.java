@@ -129,7 +129,7 @@ public record RequestSender(
             failure.canRetry() && !failure.unanswered() && failure.getCause() != null;
         throw unreachable && !address.equals(first)
             ? VaultException.temporary(
-                "%s. %s redirected there. %s"
+                "%s. The request was redirected to that address by %s. %s"
                     .formatted(failure.getMessage(), first, VaultErrorHints.BALANCER))
             : failure;
       }

@@ -14,7 +14,7 @@ public final class VaultErrorHints {
 
   /** What to change if another server answers in Vault's place. */
   static final String GATEWAY =
-      "If a gateway in front of Vault requires authentication, set or renew its headers in VAULT_HEADERS (for the function, 'headers' in the Secrets Manager secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway forwards this request";
+      "If a gateway in front of Vault requires authentication, put valid authentication headers in VAULT_HEADERS (for the Lambda function, 'headers' in the Secrets Manager secret). Otherwise, check the host, port and path in VAULT_ADDR, and that the gateway forwards this request";
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
@@ -43,7 +43,7 @@ public final class VaultErrorHints {
               "A proxy adds an X-Vault-Namespace header. Remove the header in the proxy's configuration, because snapshots exist only in the root namespace"),
           new Hint(
               "refused JSON input due to high complexity",
-              "OpenBao limits each request, by default to 1000 JSON keys and string values. Increase max_request_json_strings, or for large values max_request_json_memory, in the listener's configuration of each node, and restart the nodes. If that isn't enough, set VAULT_ADDR to the active node"),
+              "The request exceeds one of OpenBao's JSON limits (by default, 1000 JSON keys and string values). Increase max_request_json_strings in each node's listener configuration, or max_request_json_memory if the values are large, then restart the nodes. If the error persists, set VAULT_ADDR to the active node"),
           new Hint(
               " exceeds allowed ",
               "The request exceeds one of Vault's JSON limits. Increase the matching listener setting, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
@@ -61,7 +61,7 @@ public final class VaultErrorHints {
           new Hint("keyring already present", HAS_CLUSTER),
           new Hint(
               "readonly storage",
-              "Set disable_standby_reads = true in the node's configuration, then restart and unseal it. Otherwise OpenBao can't write while it starts the Raft cluster"),
+              "With standby reads enabled, OpenBao can't write to its storage while it starts the Raft cluster. Set disable_standby_reads = true in the node's configuration, then restart and unseal the node"),
           new Hint(
               "raft backend not in use",
               "Only a node with ha_storage \"raft\" in its configuration can be bootstrapped"));
@@ -76,25 +76,25 @@ public final class VaultErrorHints {
       }
     }
     if (operation == VaultOperation.JOIN && (status == 400 || status == 500)) {
-      return "The new node didn't join. Check its log. It must reach the leader and have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
+      return "The new node didn't join. Check its log. The new node must be able to reach the leader, and must have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
     }
     if (status == 504 && operation.transfersSnapshot()) {
-      return "A load balancer or proxy in front of Vault timed out. Vault reads its whole database before it responds. Increase that timeout, for example to 10 minutes, or connect to the nodes directly";
+      return "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond, because it reads its whole database first. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly";
     }
     // Each server answers this request without a token.
     if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
-      return "Vault received the request at the wrong path. Check that the path in VAULT_ADDR doesn't end with /v1, and that the gateway strips this path prefix";
+      return "Vault received the request at the wrong path. Check that the path in VAULT_ADDR doesn't end with /v1. If a gateway serves Vault under a path prefix, such as /vault, the gateway must strip that prefix";
     }
     return switch (status) {
       case 403 ->
           "The token's policy in the root namespace needs: %s. If the policy is correct, check whether the token has expired, has reached its use limit, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
               .formatted(operation.policy());
       case 404 ->
-          "Snapshots require Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required). Check VAULT_ADDR";
+          "The server doesn't have this API endpoint. Check VAULT_ADDR and the server's version. Snapshots require Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required)";
       case 413 ->
           "Increase the maximum size of a request in Vault's listener (max_request_size) or in the load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. 'vault-snapshot recover' can also use quotas to block client requests temporarily. If it exited without unblocking them, run 'vault-snapshot end-pause'";
+          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If an earlier 'vault-snapshot recover' exited while it was blocking client requests, the quota may be left over from that run. In that case, run 'vault-snapshot end-pause' instead";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
       case 503 ->

@@ -28,7 +28,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
 
   private static final String LOCKOUT =
-      "The role or user may be locked out: by default, five failed logins block even correct credentials for 15 minutes. If 'vault read sys/locked-users' lists it, wait, or run 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
+      "The role or user may be locked out: by default, five failed logins block even correct credentials for 15 minutes. If 'vault read sys/locked-users' lists the role or user, wait for the lockout to end, or run 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
 
   /**
    * Logs in and returns the token. A {@link Login.Token} is only checked.
@@ -74,7 +74,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
             || login instanceof Login.Ldap;
     // A lockout is a bare "permission denied", which Vault also returns for an unknown mount.
     return canBeLocked && response.status() == 403
-        ? LOCKOUT + " Otherwise, check " + check
+        ? LOCKOUT + " If there is no lockout, check " + check
         : "Check " + check;
   }
 
@@ -148,7 +148,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String checkRegion(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
-            "Vault must use the STS endpoint of the region set as sts_region in the Secrets Manager secret. The following command changes the endpoint for every client of the auth mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+            "The secret sets sts_region, so the auth mount must use that region's STS endpoint. Changing the endpoint affects every client of the auth mount. To change it, run: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
         .orElse(
