@@ -16,34 +16,36 @@ final class ReasonTexts {
       case EDITED_LATER ->
           "edited again after the second snapshot, so it keeps its current " + note.values();
       case EDITED_BESIDE ->
-          "the later edit changed %s, and these settings can only be reverted together"
+          "that later edit changed %s; reverting only some of the item's settings could be unsafe"
               .formatted(note.values());
-      case DELETED_LATER -> "deleted after the second snapshot";
+      case DELETED_LATER -> "someone deleted it after the second snapshot";
       case CREATED_AGAIN -> "a new item with this name was created after the second snapshot";
       case SUCCESSOR_EDITED ->
-          "recreated in the incident, and then edited after the second snapshot";
+          "the incident deleted and recreated it, and someone edited the new item after the second snapshot";
       case ENGINE_DISABLED -> "its mount was disabled after the second snapshot";
       case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
       case NOT_COMPARED ->
-          "may have been edited after the incident; this can't be checked, because its mount was in another namespace in the second snapshot";
+          "can't be checked for edits made after the incident, because the second snapshot has its mount in another namespace";
       case BOUND_TO_PASSWORD ->
-          "keeps its current %s, because the matching password or key has changed too"
+          "keeps its current %s, because its password or key has changed too and may not work with the old settings"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
-          "keeps its current policies, because the old policies could grant unintended access now that it has a different "
+          "keeps its current policies, because the old ones could grant unintended access while these settings differ from the first snapshot: "
               + note.values();
       case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
           "version %s, which had the old value, was destroyed after the second snapshot"
               .formatted(note.values());
       case TRIMMED ->
-          "its versions before %s were trimmed, so their ciphertexts can't be decrypted"
+          "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
               .formatted(note.values());
       case NAME_TAKEN ->
           note.other().equals(note.item())
               ? "a different item now has its name"
               : note.paths() + " now has its old name or path";
-      case ALIAS_TAKEN -> "its old alias conflicts with an alias of " + note.paths();
+      case ALIAS_TAKEN ->
+          "its old alias can't be recovered, because %s now has a conflicting alias"
+              .formatted(note.other().equals(note.item()) ? "this item itself" : note.paths());
       case CYCLE ->
           "not added back to %s: that would create a membership cycle".formatted(note.paths());
       case LINK_TO_NAMESAKE ->
@@ -51,18 +53,18 @@ final class ReasonTexts {
               .formatted(
                   note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
-          "unrecognized storage entry: the change could be damage, or routine work such as a password rotation";
+          "unrecognized storage entry, so the CLI can't tell whether the change is damage or routine, such as a password rotation";
       case AUDIT_DEVICE ->
           "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
-          "Only 'restore' recovers an entire namespace. To get only its secrets, transit keys, CAs and policies, run 'bao namespace create', and then 'recover' with their paths.";
+          "Only 'restore' recovers an entire namespace. If you only need its secrets, transit keys, CAs and policies, recreate the namespace with 'bao namespace create', then pass their paths to 'recover'.";
       case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
       case NAMESPACE_LOCKED ->
           "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
               + SafeText.word(note.other().text().replaceFirst("/$", ""));
       case OWN_KEYS -> "The namespace has its own unseal keys, so only 'restore' can recover it.";
       case FIXED_RECORD ->
-          "This is a salt, an engine's internal key, or an unrecognized storage entry. Reverting it could make newer data unreadable. Recover the entire mount, or use 'restore'.";
+          "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Recover the entire mount, or use 'restore'.";
       case INCOMPLETE_ENGINE ->
           "The mount was already being disabled in the first snapshot, so its data may be incomplete. Choose an earlier snapshot as FROM.";
       case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
@@ -76,14 +78,14 @@ final class ReasonTexts {
                       note.unquoted(),
                       note.isUndo()
                           ? "add --old-credentials " + note.ownPath()
-                          : "type its path with --overwrite --old-credentials");
+                          : "pass its path as an argument, with --overwrite --old-credentials");
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);
       case LINK_LEFT_OUT ->
-          "not linked to %s, which no longer exists or is excluded".formatted(note.paths());
+          "its link to %s isn't recovered, because that item no longer exists or is excluded".formatted(note.paths());
       case LINKED_TO_COPY ->
-          "the recreated %s has the original's settings and aliases, so it gets the membership; exclude that path if it is a different user or group"
+          "the membership goes to the recreated %s, whose settings and aliases match the deleted original's; if that is a different user or group, exclude its path"
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already soft-deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
@@ -106,10 +108,13 @@ final class ReasonTexts {
       if (note.note().code() instanceof Reason reason && reason.kind() == Reason.Kind.CONFLICT) {
         FullPath path = reason == Reason.LINK_TO_NAMESAKE ? note.other() : note.item();
         String when =
-            note.suggest().hasChangesBelow(path) ? ", once everything under it is reverted" : "";
+            note.suggest().hasChangesBelow(path)
+                ? "first revert the paths under it (--exclude skips them too), then "
+                : "";
+        String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
         accepts.add(
-            "To keep it as is%s, add: --exclude %s".formatted(when, note.suggest().path(path)));
+            "To %s, %sadd: --exclude %s".formatted(goal, when, note.suggest().path(path)));
       }
     }
     return Stream.concat(reverts.stream(), accepts.stream()).toList();
@@ -127,12 +132,12 @@ final class ReasonTexts {
                   ? suggest.undoUpToNow(only)
                   : suggest.recover(note.item(), "--overwrite"));
       case BOUND_TO_PASSWORD ->
-          "To revert it with the old password, run:" + withOldCredentials(note);
+          "To revert both the settings and the password or key, run:" + withOldCredentials(note);
       case LIFTS_REVOCATION ->
           "To let those certificates log in again, run:"
               + suggest.recover(note.item(), "--overwrite");
       case TRIMMED ->
-          "To recover them under another name, run:"
+          "To recover those versions as a separate key, run:"
               + suggest.recover(
                   note.item(), "--to " + suggest.path(note.item().resolve("-untrimmed")));
       case ENGINE_DISABLED ->
@@ -145,9 +150,9 @@ final class ReasonTexts {
               : "To revert it anyway, rename or delete %s, and run:%s"
                   .formatted(note.paths(), suggest.undo(only));
       case ALIAS_TAKEN ->
-          "To revert it anyway, delete that alias, and run:" + suggest.undoUpToNow(only);
+          "To revert it anyway, delete the conflicting alias, and run:" + suggest.undoUpToNow(only);
       case CYCLE ->
-          "To revert it anyway, remove that subgroup, and run:" + suggest.undoUpToNow(only);
+          "To revert it anyway, remove the subgroup membership that causes the cycle, and run:" + suggest.undoUpToNow(only);
       case ENGINE_ELSEWHERE ->
           "To revert it anyway, move the mount back to its original path, and run:"
               + suggest.undoUpToNow(only);

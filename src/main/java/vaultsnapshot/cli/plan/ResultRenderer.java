@@ -184,7 +184,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     long versions = countRemaining(Reason.REMOVED_VERSIONS);
     return (credentials == 0
             ? ""
-            : " Vault keeps the current credentials of %s, because the old ones may be invalid or compromised. The plan shows how to revert them."
+            : " This command keeps the current credentials of %s, because the snapshot's may be invalid or compromised. The plan shows how to revert them anyway."
                 .formatted(Amounts.count(credentials, "item")))
         + (versions == 0
             ? ""

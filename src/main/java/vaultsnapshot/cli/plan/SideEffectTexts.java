@@ -8,11 +8,11 @@ final class SideEffectTexts {
 
   static String of(SideEffect code, NoteText note) {
     return switch (code) {
-      case RECREATED -> "was deleted and recreated since the snapshot";
+      case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION -> "version %s stays in its history".formatted(note.values());
       case DESTROYS_VERSIONS ->
-          "with the snapshot's max_versions, the next write destroys older versions";
+          "the next write will destroy older versions that exceed the snapshot's max_versions";
       case EVICTS_VERSIONS ->
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();
@@ -27,7 +27,7 @@ final class SideEffectTexts {
       case SHARED_PATH ->
           note.item().text().contains("identity/")
               ? "overwrites the existing entity or group with the same name"
-              : "changes the engine's configuration, which shares its path with a secret";
+              : "this row changes the engine's configuration, not the secret with the same path";
       case EXPIRES_AT -> "expires at " + note.values();
       case UNAUTHENTICATED -> "this workflow can be run without a token";
       case RESETS_TO_DEFAULTS -> "resets the settings to their defaults";
@@ -35,7 +35,7 @@ final class SideEffectTexts {
       case UNRECOGNIZED_RECORD ->
           "unrecognized storage entry; recovering it could make a used one-time credential valid again";
       case WITH_SECRET_IDS ->
-          "with %s, valid again even if destroyed or used up after the snapshot"
+          "with %s, which will work again even if destroyed or used up after the snapshot"
               .formatted(note.count(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";
       case REPLACES_CREDENTIALS ->
@@ -45,7 +45,7 @@ final class SideEffectTexts {
       case DESTROYS_KEY ->
           "permanently deletes the current key, so anything it encrypted or signed becomes unusable";
       case RENAMES_KEY ->
-          "the current key is renamed to %s; use that name for anything it encrypted or signed"
+          "renames the current key to %s; use that name for anything it encrypted or signed"
               .formatted(note.paths());
       case ADDS_KEY_VERSIONS -> "adds the key versions that only the snapshot has";
       case IMPORTS_KEY -> "imports the key, unless Vault already has it";
@@ -54,10 +54,10 @@ final class SideEffectTexts {
       case NEW_ID -> "gets a new ID";
       case TAKES_ALIAS -> "takes its alias back from the auto-created entity " + note.values();
       case DELETES_LOGIN_ENTITY ->
-          "deletes the auto-created %s, which now has this entity's alias; the deleted entity's tokens stop working"
+          "deletes %s, whose tokens stop working; Vault auto-created that entity for this entity's alias"
               .formatted(note.values());
-      case DELETES_ENTITY -> "deletes the recreated entity, whose tokens stop working";
-      case DELETES_GROUP -> "deletes the recreated group, whose members lose its policies";
+      case DELETES_ENTITY -> "deletes the current entity with this name, whose tokens stop working";
+      case DELETES_GROUP -> "deletes the current group with this name, whose members lose that group's policies";
 
       case JOINS_GROUPS -> "rejoins groups: " + note.values();
       case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();
@@ -80,7 +80,7 @@ final class SideEffectTexts {
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->
-          "checks in the library set's recovered accounts, which rotates their passwords";
+          "rotates the passwords of the library set's recovered accounts by checking them in";
     };
   }
 }

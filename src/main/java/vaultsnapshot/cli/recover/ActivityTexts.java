@@ -12,7 +12,7 @@ final class ActivityTexts {
 
   /** Says why an attempt has failed. */
   static String disturbance(Activity activity) {
-    return "The cluster had this activity even though client requests were paused:"
+    return "Pausing client requests didn't stop all activity in Vault:"
         + list(activity);
   }
 
@@ -24,7 +24,7 @@ final class ActivityTexts {
     }
     if (!activity.revoking().isEmpty()) {
       lines.add(
-          "Leases of %s expired during the downtime. The recovery reverted their revocation in Vault's storage, so Vault will revoke them again. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
+          "Vault will revoke some leases of %s a second time: they expired during the downtime, and the recovery put them back in Vault's storage. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
               .formatted(Printable.line(String.join(", ", activity.revoking()))));
     }
     return lines;
@@ -36,7 +36,7 @@ final class ActivityTexts {
     if (activity.unknownWrites() != 0) {
       items.add(
           Amounts.count(activity.unknownWrites(), "write")
-              + " of unknown origin (clients or expirations), detected because the Raft index advanced");
+              + " of unknown origin (the Raft index advanced), caused by clients or by expiring tokens or leases");
     }
     return String.join("", items.stream().map(item -> "\n  " + Printable.line(item)).toList());
   }

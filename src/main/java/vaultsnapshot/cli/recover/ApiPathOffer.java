@@ -44,7 +44,7 @@ final class ApiPathOffer {
             .toList();
     if (meant.isEmpty()
         || !context.confirms(
-            "As with 'vault kv', paths omit the API's data/ or metadata/ segment.\nContinue with %s?"
+            "This command takes KV paths as 'vault kv' does, without the API's data/ or metadata/ segment.\nContinue with %s?"
                 .formatted(Problems.firstOf(shown, ", ")))) {
       return Optional.empty();
     }

@@ -25,21 +25,21 @@ import vaultsnapshot.recovery.cluster.PauseState;
     header = "Unblock clients after 'recover' or 'undo' was killed.",
     footer = {"  vault-snapshot end-pause", "  vault-snapshot end-pause --yes"},
     description =
-        "An interrupted 'recover' or 'undo' can leave rate limit quotas that block all clients. Shows who ran it and when, and which quotas will change. After you confirm, resets the quotas. Requires VAULT_ADDR and an administrator's token.")
+        "An interrupted 'recover' or 'undo' can leave rate limit quotas that block all clients. This command shows who started that run and when, lists the quotas to reset, and resets them after you confirm. Requires VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
   private static final String WAY_OUT =
       """
-      A rate limit quota blocks this command too (429). Vault allows one request per client address, so use that request to delete the quota:
+      A rate limit quota blocks this command too (429). The quota lets one request through from each client address. Use that request to delete the quota:
         vault delete %s
-      Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster already had a global quota, use that quota's name instead. Then run 'vault-snapshot end-pause' again.\
+      Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster had its own global quota before the pause, put that quota's name in the command instead. Then run 'vault-snapshot end-pause' again.\
       """
           .formatted(ClientPause.ADDED_LIMIT);
 
   private static final String OLD_LIMITS =
       """
-      The old rate_limit_exempt_paths in sys/quotas/config were no longer stored. A snapshot from before the pause has them, and all old rates. The following command recovers them, and overwrites any later quota changes:
+      Couldn't reset rate_limit_exempt_paths in sys/quotas/config to its original value, because the cluster no longer stores that value. You can recover it and all original rates from a snapshot. This overwrites any quota changes made after that snapshot:
         vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
-      Choose a backup from before the pause, or the file *-before-restore.snap in the directory where the interrupted command ran.\
+      For SNAPSHOT, use a backup from before the pause, or the file *-before-restore.snap in the directory where the interrupted command ran.\
       """;
 
   private final CommandContext context;
@@ -74,8 +74,8 @@ public final class EndPauseCommand implements Callable<Integer> {
       return ExitCode.SUCCESS;
     }
     context.print(
-        "A 'recover' or 'undo' that %s started at %s is still pausing client requests to %s. If that command is still running, let it finish."
-            .formatted(pause.get().by(), pause.get().since(), api.node()));
+        "Client requests to %s are still paused by a 'recover' or 'undo' that %s started at %s. If that command is still running, let it finish. Otherwise, 'end-pause' can make these changes for you:"
+            .formatted(api.node(), pause.get().by(), pause.get().since()));
     pause.get().planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changes)
         .map(EndPauseCommand::describe)

@@ -37,7 +37,7 @@ final class IncidentPicker {
     while (true) {
       String answer =
           context.askForLine(
-              "Review a row (2) or a range (2-4), %sor [q]uit: "
+              "Review a row (e.g. 2) or a range (2-4), %sor [q]uit: "
                   .formatted(changes.hasMore() ? "list [m]ore, " : ""),
               "a row number");
       Optional<Range> range =
@@ -88,7 +88,7 @@ final class IncidentPicker {
           count(interval, Change.Kind.ADDED),
           interval.example().map(Printable::shellWord).orElse(""));
     }
-    context.print("Changes between each snapshot and the next (row 1: newest snapshot to now):");
+    context.print("Each row counts the changes from its snapshot to the next (row 1: to now):");
     context.printData(table.text());
   }
 

@@ -77,7 +77,7 @@ final class LaterSnapshots {
     access
         .context()
         .note(
-            "Searching %s to see whether this later snapshot still has the deleted mounts and transit keys."
+            "Searching %s for a more recent copy of the deleted mounts and transit keys."
                 .formatted(key));
     try (TemporarySnapshot file =
             TemporarySnapshot.copy(access.context(), SnapshotInBucket.select(store, key));

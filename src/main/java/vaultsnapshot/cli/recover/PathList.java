@@ -98,7 +98,7 @@ final class PathList {
     if (paths.isEmpty()) {
       throw new InvalidInputException(
           "--paths",
-          "the file has no path to recover. List one path per line. Lines that start with + are ignored, because they are items added after the snapshot, which this command keeps");
+          "the file has no path to recover. List one path per line. Lines that start with + are ignored: in 'diff' output, they mark items added after the snapshot, so there is nothing to recover");
     }
     return List.copyOf(paths);
   }

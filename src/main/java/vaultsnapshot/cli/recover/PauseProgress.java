@@ -29,7 +29,7 @@ public final class PauseProgress implements PauseListener {
     return switch (stage) {
       // "Restoring" would sound as if all data went back.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
-      case REPEATING -> "Starting over with a fresh snapshot, so that these writes aren't lost.";
+      case REPEATING -> "Starting over with a fresh snapshot of the running cluster, so that these writes aren't lost.";
       default -> StageTexts.stage(stage);
     };
   }
@@ -42,7 +42,7 @@ public final class PauseProgress implements PauseListener {
   @Override
   public void waitsFor(List<String> requests) {
     context.print(
-        "Waiting up to %d s for running requests: %s"
+        "Waiting up to %d s for these in-flight requests to finish: %s"
             .formatted(RunningRequests.LIMIT.toSeconds(), String.join(", ", requests)));
   }
 

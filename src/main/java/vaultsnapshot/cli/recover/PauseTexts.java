@@ -30,12 +30,12 @@ final class PauseTexts {
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
           Printable.line(
-              "The active node will reload its data, and seals itself if it can't reopen its audit devices. Check that they work before you continue: "
+              "The active node will reopen its audit devices during the downtime, and seals itself if that fails. Before you continue, check that these devices work: "
                   + String.join(", ", plan.auditDevices())));
     }
     if (!plan.seesRequests()) {
       lines.add(
-          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost, because the CLI can't read sys/in-flight-req. Reading that path requires Vault 1.10 or later and the 'read' capability.");
+          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost. The CLI can't wait for such writes, because it can't read sys/in-flight-req. To fix this, give your token the 'read' capability on that path (requires Vault 1.10 or later).");
     }
     if (!isAuthentic) {
       lines.add(
@@ -65,7 +65,7 @@ final class PauseTexts {
         .filter(items -> !items.isEmpty())
         .map(items ->
             Printable.line(
-                "The standbys use the recovered %s only after you restart and unseal them, one at a time: %s"
+                "The standbys use the recovered %s only after a restart. Once the data is written, restart and unseal these nodes, one at a time: %s"
                     .formatted(
                         Problems.firstOf(items, ", "),
                         String.join(", ", plan.target().standbys().keySet()))));
@@ -76,7 +76,7 @@ final class PauseTexts {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
       lines.add(
-          "If the data was written, recovered users and roles may still be locked out by earlier failed logins, and static roles may have outdated passwords. Check sys/locked-users, and rotate the recovered static roles.");
+          "If the data was written, two steps may remain. Check sys/locked-users for recovered users and roles that are still locked out by earlier failed logins. Then rotate any recovered static roles, whose passwords may be outdated.");
     }
     if (plan.hasReadingStandbys()) {
       lines.add(

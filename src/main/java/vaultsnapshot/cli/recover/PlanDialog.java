@@ -79,7 +79,7 @@ record PlanDialog(
         .containsAll(unlisted.stream().map(FullPath::text).toList())) {
       context()
           .note(
-              "Differences that aren't in the saved plan are left alone, and listed as excluded.");
+              "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
     saved.get().excluded().forEach(path -> unlisted.add(new FullPath(path)));
     return askAndWrite(new PlanReview(this, limited, unlisted));
