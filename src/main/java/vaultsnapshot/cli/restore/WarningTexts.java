@@ -29,8 +29,8 @@ public final class WarningTexts {
       case TargetWarning.UntestedSnapshot(ServerVersion snapshot) ->
           untested("The snapshot comes from", snapshot);
       case TargetWarning.LargeMountTable(int bytes, Optional<Long> limit) ->
-          "Vault stores its list of mounts in one storage entry. The mount table is %,d bytes, and Vault limits a storage entry to %s. If Vault can't write the table, either no node will become active or you won't be able to add mounts."
-              .formatted(bytes, limit.map("%,d"::formatted).orElse("1 MiB by default"));
+          "The mount table may be too large for this cluster. It is %,d bytes and must fit in one storage entry, and Vault limits a storage entry to %s. If Vault can't write the table, either no node will become active or you won't be able to add mounts."
+              .formatted(bytes, limit.map("%,d bytes"::formatted).orElse("1 MiB by default"));
       case TargetWarning.OldKeyVersion(String keyId, String _) ->
           ("This snapshot needs an old version of the seal's key (%s). If that version is"
                   + " disabled, the cluster will stay sealed after its next restart.")
@@ -62,12 +62,12 @@ public final class WarningTexts {
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());
       case TargetWarning.OldKeyVersion old ->
-          "Make sure that this key version is enabled before you confirm. It couldn't be"
-              + " checked automatically: "
+          "Make sure that this key version is enabled before you confirm. The CLI couldn't"
+              + " check that for you: "
               + Printable.line(old.reason());
       case TargetWarning.OtherNonVoters _ ->
-          "A node that joined as a non-voter after the snapshot will become a voter and"
-              + " count toward quorum.";
+          "If a node joined as a non-voter after the snapshot was taken, the restore makes it"
+              + " a voter, so it will count toward quorum.";
     };
   }
 }

@@ -82,7 +82,7 @@ public record CatalogConnection(StorageSettings settings, S3Client s3) implement
         ? incomplete
         : new InvalidInputException(
             whyNoFile(Path.of(snapshot)).formatted(snapshot)
-                + ". If you meant a snapshot in S3, correct the settings",
+                + ". If you meant a snapshot in S3, fix this configuration error first",
             incomplete.problems());
   }
 
@@ -219,7 +219,7 @@ To see how it has changed, run:
 
   /** Returns the message for a search without results. */
   public String notFound() throws InterruptedException {
-    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified.  %s"
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified. %s"
         .formatted(settings.location(settings.keyPrefix()), describeBucket(true));
   }
 

@@ -60,10 +60,12 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
       case UnsealNotice.HasTwoKeys _ ->
           "The snapshot's checksums and its data are sealed with different keys. This can happen after a change of the cluster's seal key. Check that both keys are, or were, your cluster's seal keys. If you don't recognize one, the snapshot has been tampered with, so don't use it.";
       case UnsealNotice.NotChecked(Seal seal) ->
-          "The snapshot can't be checked for tampering, because the key of its '%s' seal isn't available. Check that your cluster once used that seal and key. If it never did, the snapshot has been tampered with."
-              .formatted(Printable.line((seal.type() + " " + seal.keyId()).strip()));
+          "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Check that your cluster has used that seal and key. If it never has, the snapshot has been tampered with."
+              .formatted(
+                  Printable.line(seal.type()),
+                  seal.keyId().isEmpty() ? "" : ", key '" + Printable.line(seal.keyId()) + "'");
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
-          "The snapshot from %s requires different keys.".formatted(takenAt);
+          "The snapshot from %s can't be decrypted with the keys used so far, so the CLI also needs that snapshot's own unseal keys or seal key.".formatted(takenAt);
       case UnsealNotice.NeedsFormerKey(Instant takenAt, String id) ->
           ("The snapshot from %s was sealed with the earlier static seal key '%s'. Enter"
                   + " that key to check the snapshot for tampering, or an empty line if you no"
@@ -71,13 +73,13 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Using a spare key for the snapshot %s, so recovery keys decrypt it instead of KMS. Without KMS, the snapshot can't be checked for tampering.%s"
+          "Using a spare key for the snapshot %s. A spare key lets you decrypt with the cluster's recovery keys instead of KMS. Without KMS, the snapshot can't be checked for tampering.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
-          "Decrypted with a spare key, and not checked for tampering, because that check requires KMS."
+          "Decrypted this snapshot with a spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
               + describeStoring(source);
       case UnsealNotice.RecoveryKeysReplaced(String times) ->
-          "The cluster's recovery keys may have been replaced. A spare key only works with the recovery keys that it was created for, so enter those that were valid at one of these times: %s. While KMS still works, run 'vault-snapshot spare-key' to create a spare key for the current recovery keys."
+          "The cluster's recovery keys may have been replaced by a rekey. Enter the recovery keys that were valid when a spare key was created (%s), because a spare key works only with those. If KMS still works, run 'vault-snapshot spare-key' to create a spare key for the current recovery keys."
               .formatted(times);
     };
   }

@@ -57,7 +57,8 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
         context.err().print("Enter " + next(keys) + " (hidden): ");
         context.err().flush();
       }
-      byte[] text = readLine(next(keys) + ". Pass one key per line" + unreadable + tried, maySkip);
+      String rejected = unreadable.isEmpty() ? "" : ", but the " + unreadable;
+      byte[] text = readLine(next(keys) + rejected + tried + ". Pass one key per line", maySkip);
       if (terminal) {
         context.err().println();
       }
@@ -69,7 +70,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
       if (problem.isPresent()) {
         if (!blank) {
           unreadable =
-              ". The key on line %d wasn't accepted. %s"
+              "key on line %d wasn't accepted. %s"
                   .formatted(line, withoutPeriod(problem.get()));
         }
         if (terminal) {
@@ -83,12 +84,14 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           if (terminal) {
             context.note(
                 keys.mayNeedMore()
-                    ? "These recovery keys aren't enough to decrypt the snapshot. Enter another recovery key, because some of the spare keys require more key shares."
+                    ? "The recovery keys entered so far don't decrypt the snapshot. Enter another one: at least one spare key was created with a higher recovery key threshold."
                     : message);
           } else if (keys.mayNeedMore()) {
             tried = ". " + withoutPeriod(message);
           } else {
-            throw new ExplainedException(withoutPeriod(message) + unreadable + ".", wrong);
+            throw new ExplainedException(
+                withoutPeriod(message) + (unreadable.isEmpty() ? "" : ". The " + unreadable) + ".",
+                wrong);
           }
         }
       }

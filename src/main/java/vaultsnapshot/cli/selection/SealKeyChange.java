@@ -22,7 +22,8 @@ public final class SealKeyChange {
       case EarlierKeys.SameKey _ -> Optional.empty();
       case EarlierKeys.NoEarlierSnapshot _ -> {
         context.note(
-            "There is no earlier snapshot to compare the seal key with. Check that the key below is your cluster's seal key. If it isn't, the snapshot may be forged.");
+            "Check that the snapshot's seal key (%s) is your cluster's. If it isn't, the snapshot may be forged. The CLI can't check this for you, because it has no earlier snapshot to compare with."
+                .formatted(Printable.line(seal.keyId().isEmpty() ? seal.type() : seal.keyId())));
         yield Optional.empty();
       }
       case EarlierKeys.OtherKey(SnapshotName earlier, Seal other) ->
@@ -47,8 +48,8 @@ public final class SealKeyChange {
     return """
     The snapshot is encrypted with a different seal key than an earlier snapshot:
       This snapshot: %s
-      %s: %s
-    If this isn't your cluster's key, someone else uploaded the snapshot to the bucket.\
+      Earlier snapshot (%s): %s
+    Check that this snapshot's key is your cluster's. If it isn't, someone else uploaded the snapshot to the bucket.\
     """
         .formatted(Printable.line(seal.keyId()), earlier.key(), Printable.line(earlierKey));
   }

@@ -31,9 +31,9 @@ record AccountDialog(CommandContext context, DeployTarget target) {
 
   private static String describe(InheritedSettings.Reason reason) {
     return switch (reason) {
-      case OTHER_ACCOUNT -> "specific to its AWS account";
-      case OTHER_REGION -> "specific to its Region";
-      case PER_CLUSTER -> "set separately for each cluster";
+      case OTHER_ACCOUNT -> "not copied to a different AWS account";
+      case OTHER_REGION -> "not copied to a different Region";
+      case PER_CLUSTER -> "not copied, because each cluster has its own";
     };
   }
 
@@ -51,7 +51,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
 
   private void warnAboutProfile(String saved) {
     context.warn(
-        "Warning: [%s] has the AWS profile %s, but you passed --profile %s. Setup keeps the file's profile, so commands without --profile may use a different account than the secret's. Omit --profile, or change the profile in %s."
+        "Warning: The SAM environment [%1$s] has the AWS profile %2$s, but you passed --profile %3$s. Later commands without --profile will still use %2$s, which may not be the account that holds the Secrets Manager secret. Run setup with --profile %2$s instead, or change the profile in %4$s."
             .formatted(
                 target.config().environment(),
                 Printable.shellWord(saved),

@@ -124,7 +124,7 @@ public final class CheckCommand implements Callable<Integer> {
 
   private static String variables(BackupStack stack) {
     AwsAccount account = stack.account();
-    return "\nSave this line in your runbook. If the stack is unavailable, run it so that the CLI can still find the bucket:\n  export %sAWS_REGION=%s SNAPSHOT_BUCKET=%s CLUSTER_NAME=%s"
+    return "\nSave this line in your runbook. It lets the CLI find the bucket even if the CloudFormation stack is unavailable:\n  export %sAWS_REGION=%s SNAPSHOT_BUCKET=%s CLUSTER_NAME=%s"
         .formatted(
             account.profile().map(name -> "AWS_PROFILE=" + shellWord(name) + " ").orElse(""),
             shellWord(account.region()),

@@ -49,7 +49,7 @@ public final class SetupCommand implements Callable<Integer> {
       names = "--cluster-name",
       paramLabel = "NAME",
       required = true,
-      description = "Store the snapshots under this S3 prefix.")
+      description = "Name the cluster. Also used as its S3 prefix.")
   private String cluster = "";
 
   @Option(
@@ -110,7 +110,7 @@ public final class SetupCommand implements Callable<Integer> {
       plan = askAboutHeaders(plan, settings.headers());
       warn(plan, settings);
       if (plan.changesNothing()) {
-        context.print("Everything is set up. Nothing was changed.");
+        context.print("Setup found nothing to create or update. Nothing was changed.");
       } else if (dryRun) {
         context.print(CommandContext.DRY_RUN);
         return ExitCode.SUCCESS;
@@ -261,7 +261,9 @@ public final class SetupCommand implements Callable<Integer> {
                     ? ""
                     : "is private, so the function needs subnets in your VPC to reach it. Run this command again with --subnets and --security-groups.";
             case THIS_MACHINE ->
-                "is this machine, which Lambda can't reach. Correct VaultAddr in " + sam.file + ".";
+                "is this machine, which Lambda can't reach. Before you deploy, set VaultAddr in "
+                    + sam.file
+                    + " to an address that Lambda can reach.";
             case ONLY_IPV6 ->
                 "is IPv6-only, but the function only supports IPv4. Correct VaultAddr in "
                     + sam.file
@@ -275,7 +277,7 @@ public final class SetupCommand implements Callable<Integer> {
         .findFirst()
         .ifPresent(other ->
             context.note(
-                "Warning: %s is also the address of [%s] in your SAM configuration, so two stacks would back up one cluster. Check VAULT_ADDR and --cluster-name."
+                "Warning: %s is also the address of [%s], another environment in your SAM configuration, so two stacks would back up the same cluster. Check VAULT_ADDR and --cluster-name."
                     .formatted(other.getKey(), other.getValue())));
     if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
       context.note(

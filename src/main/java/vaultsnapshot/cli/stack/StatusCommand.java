@@ -125,7 +125,7 @@ public final class StatusCommand implements Callable<Integer> {
     StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
     if (search.stacks().isEmpty() && search.missing().isEmpty()) {
       context.note(
-          "No stack in %s backs up a cluster. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'."
+          "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'."
               .formatted(String.join(", ", search.regions())));
     }
     return search;
@@ -138,7 +138,7 @@ public final class StatusCommand implements Callable<Integer> {
     int maxDays = ClusterMetrics.KEPT_DAYS - 1;
     if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {
       throw new InvalidInputException(
-          "--since must be within the last %d days, because CloudWatch keeps no older metrics"
+          "--since must be in the past, and at most %d days ago (CloudWatch keeps no older metrics)"
               .formatted(maxDays));
     }
     return first;

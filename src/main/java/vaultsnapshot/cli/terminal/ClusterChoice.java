@@ -80,8 +80,8 @@ public final class ClusterChoice {
       // With both variables, people have named the cluster's bucket themselves.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
-            ("Warning: SNAPSHOT_BUCKET is set, so the bucket %s is used instead of the one"
-                    + " in the stack of %s.")
+            ("Warning: SNAPSHOT_BUCKET is set, so the CLI uses the bucket %s. To use the bucket"
+                    + " from the stack of the cluster %s, unset SNAPSHOT_BUCKET.")
                 .formatted(given.text(BUCKET).orElseThrow(), option.get()));
       }
       return;

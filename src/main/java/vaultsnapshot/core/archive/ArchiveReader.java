@@ -154,7 +154,7 @@ public final class ArchiveReader implements ArchiveContent {
     long length = readLength();
     if (length < 1 || length > state.remaining()) {
       throw new DamagedArchiveException(
-          "entry %d of state.bin has an invalid length: %s bytes, with %d bytes left"
+          "its Vault data is corrupt (entry %d of state.bin has an invalid length: %s bytes, with %d bytes left)"
               .formatted(entries, Long.toUnsignedString(length), state.remaining()));
     }
     entries++;
@@ -171,7 +171,7 @@ public final class ArchiveReader implements ArchiveContent {
         return length;
       }
     }
-    throw new DamagedArchiveException("an entry of state.bin has an incomplete length");
+    throw new DamagedArchiveException("its Vault data (state.bin) has a truncated or corrupt entry");
   }
 
   @Override

@@ -81,7 +81,7 @@ final class CompressedBytes {
 
   private DamagedArchiveException endedEarly() {
     return DamagedArchiveException.brokenOff(
-        "it ended early, after %d bytes, in %s. It was truncated by the server, in transit, or while being copied"
+        "the archive ended early, after %d bytes, in %s. It was truncated by the server, in transit, or while being copied"
             .formatted(sizeBytes, part));
   }
 

@@ -117,7 +117,7 @@ final class GzipContent implements AutoCloseable {
       return inflater.inflate(window);
     } catch (DataFormatException damaged) {
       throw new DamagedArchiveException(
-          "the compressed data of %s is invalid (%s)"
+          "it can't be decompressed (gzip error in %s: %s)"
               .formatted(compressed.part(), damaged.getMessage()));
     }
   }
@@ -129,7 +129,7 @@ final class GzipContent implements AutoCloseable {
     }
     if (actual != expected) {
       throw new DamagedArchiveException(
-          "the %s of its content is %08x, but the gzip trailer says %08x"
+          "it fails gzip's integrity check (the %s of its content is %08x, but should be %08x)"
               .formatted(name, actual, expected));
     }
   }

@@ -23,7 +23,7 @@ final class GzipHeader {
     skipMagicNumber(bytes);
     int method = bytes.readRequired();
     if (method != DEFLATE) {
-      throw new DamagedArchiveException("its gzip compression method is " + method + ", not 8");
+      throw new DamagedArchiveException("its gzip header is corrupt (unknown compression method " + method + ")");
     }
     int flags = bytes.readRequired();
     skipBytes(bytes, IGNORED_BYTES);
@@ -49,16 +49,16 @@ final class GzipHeader {
     int second = bytes.readRequired();
     if (first != 0x1f || second != 0x8b) {
       throw new DamagedArchiveException(
-          "it begins with the bytes %02x %02x instead of 1f 8b. %s"
+          "it isn't a gzip archive, as a snapshot must be (it begins with the bytes %02x %02x instead of 1f 8b)%s"
               .formatted(first, second, describe(first)));
     }
   }
 
   private static String describe(int first) {
     return switch (first) {
-      case '{' -> "It looks like JSON, such as an error message from the server or a proxy";
-      case '<' -> "It looks like HTML or XML, such as a page from a proxy or load balancer";
-      default -> "It isn't a gzip archive";
+      case '{' -> ". It looks like JSON, such as an error message from the server or a proxy";
+      case '<' -> ". It looks like HTML or XML, such as a page from a proxy or load balancer";
+      default -> "";
     };
   }
 
@@ -66,7 +66,7 @@ final class GzipHeader {
     for (int length = 0; bytes.readRequired() != 0; length++) {
       if (length == MAX_TEXT_BYTES) {
         throw new DamagedArchiveException(
-            "the name or comment in its gzip header is longer than " + MAX_TEXT_BYTES + " bytes");
+            "Vault can't read its gzip header (the name or comment is longer than " + MAX_TEXT_BYTES + " bytes)");
       }
     }
   }

@@ -40,7 +40,7 @@ final class Sha256Sums {
       String actual = members.getOrDefault(name, "");
       if (!actual.equalsIgnoreCase(matcher.group(1))) {
         throw new DamagedArchiveException(
-            "the SHA-256 of %s is %s, but SHA256SUMS says %s"
+            "its content doesn't match its checksum (the SHA-256 of %s is %s, but SHA256SUMS says %s)"
                 .formatted(TarReader.printable(name), actual, matcher.group(1)));
       }
       unlisted.remove(name);

@@ -32,7 +32,7 @@ public record SnapshotMeta(
     return new SnapshotMeta(
         number(json, "Version"),
         Json.line(json, "ID")
-            .orElseThrow(() -> new DamagedArchiveException("ID in meta.json isn't a string")),
+            .orElseThrow(() -> new DamagedArchiveException("its metadata is invalid (ID in meta.json isn't a string)")),
         number(json, "Index"),
         number(json, "Term"),
         number(json, "Size"),
@@ -49,6 +49,6 @@ public record SnapshotMeta(
     return Json.wholeNumber(json, name)
         .filter(number -> number >= 1)
         .orElseThrow(
-            () -> new DamagedArchiveException(name + " in meta.json isn't a positive integer"));
+            () -> new DamagedArchiveException("its metadata is invalid (" + name + " in meta.json isn't a positive integer)"));
   }
 }

@@ -101,13 +101,13 @@ final class TarReader {
     long zeros = 0;
     do {
       if (!TarHeader.isZero(nextBlock())) {
-        throw new DamagedArchiveException("there is data after its tar end marker");
+        throw new DamagedArchiveException("unexpected data follows the end of its tar archive");
       }
       zeros += BLOCK_BYTES;
     } while (!content.atEnd() && zeros <= MAX_ZEROS_AFTER_END_BYTES);
     if (!content.atEnd()) {
       throw new DamagedArchiveException(
-          "more than " + MAX_ZEROS_AFTER_END_BYTES + " zeros follow its tar end marker");
+          "too much padding follows the end of its tar archive (more than " + MAX_ZEROS_AFTER_END_BYTES + " zero bytes)");
     }
   }
 
@@ -167,7 +167,7 @@ final class TarReader {
 
   private static long size(String digits) throws DamagedArchiveException {
     if (!digits.matches("\\d{1,18}")) {
-      throw new DamagedArchiveException("the size in a pax header isn't a number");
+      throw new DamagedArchiveException("its tar archive is corrupt (a file size in a pax header isn't a number)");
     }
     return Long.parseLong(digits);
   }
@@ -175,7 +175,7 @@ final class TarReader {
   private static byte[] readSmall(MemberContent member, String name) throws IOException {
     if (member.sizeBytes() > MAX_SMALL_MEMBER_BYTES) {
       throw new DamagedArchiveException(
-          "%s has %d bytes, but a restore accepts at most %d"
+          "part of the archive is too large to restore (%s has %d bytes, but Vault accepts at most %d)"
               .formatted(name, member.sizeBytes(), MAX_SMALL_MEMBER_BYTES));
     }
     return member.read((int) member.sizeBytes());

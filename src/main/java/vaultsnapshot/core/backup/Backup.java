@@ -113,7 +113,7 @@ public final class Backup {
     if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
       run.record(Run.Result.UNUSABLE);
       throw new ExplainedException(
-          "%s comes from %s, not from the cluster at %s (ID %s), so this cluster wasn't backed up. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName)"
+          "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
               .formatted(
                   existing.location(),
                   ObjectMetadata.describeCluster(existing),

@@ -45,7 +45,7 @@ public final class Run {
   enum Result {
     NOTHING("Nothing was stored."),
     /** S3 may complete a commit although this run no longer waits for the answer. */
-    UNCLEAR("The snapshot may be stored. To find out, run: vault-snapshot list."),
+    UNCLEAR("The snapshot may still have reached S3. To find out, run 'vault-snapshot list'."),
     COMMITTED(
         "The snapshot is stored and complete, but has no receipt (its .json metadata file). The next daily backup audit will report how to create that file."),
     WITH_RECEIPT(
