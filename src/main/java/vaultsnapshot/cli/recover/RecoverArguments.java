@@ -23,7 +23,7 @@ record RecoverArguments(
 
   RecoverArguments {
     if (paths.isEmpty()) {
-      throw new IllegalArgumentException("A request needs a path");
+      throw new IllegalArgumentException("A recovery request must have at least one path to recover");
     }
   }
 

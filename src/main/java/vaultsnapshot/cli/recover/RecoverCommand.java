@@ -82,7 +82,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--old-credentials",
       description =
-          "With --overwrite, also revert the passwords and keys that Vault stores for PATH.")
+          "With --overwrite, also revert the passwords and keys that Vault stores for PATH. Can permanently delete a current transit key.")
   private boolean oldCredentials;
 
   @Option(
@@ -113,13 +113,13 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--whole",
       description =
-          "Recover an entire disabled mount. Causes brief downtime, and requires the current unseal keys.")
+          "Recover an entire mount that was disabled after the snapshot. Causes brief downtime, and requires the current unseal keys.")
   private boolean whole;
 
   @Option(
       names = "--exact",
       description =
-          "Keep the original IDs of entities, groups and CAs, and write roles directly to storage. Causes brief downtime.")
+          "Write directly to storage, so that entities, groups and CAs keep their original IDs. Roles also bypass the API. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();
@@ -230,7 +230,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     if (oldCredentials && (paths.isEmpty() || !overwrite)) {
       throw new InvalidInputException(
-          "--old-credentials needs --overwrite and a PATH argument. It doesn't apply to paths from the --paths file");
+          "--old-credentials needs --overwrite and a PATH argument. It doesn't apply to paths from the --paths file, so type each path whose credentials you want to revert on the command line");
     }
     // A script has its keys at hand, and gets this refusal with the exit code 3.
     if (context.terminal()
@@ -248,7 +248,7 @@ public final class RecoverCommand implements Callable<Integer> {
       throws InvalidInputException {
     if (paths.stream().noneMatch(path -> path.contains(exclusion) || path.mayLinkTo(exclusion))) {
       throw new InvalidInputException(
-          "--exclude needs a full path under one of the PATH arguments, such as secret/app/web");
+          "--exclude needs a full path under one of the PATH arguments. For example, to skip web when you recover secret/app/, use --exclude secret/app/web");
     }
   }
 

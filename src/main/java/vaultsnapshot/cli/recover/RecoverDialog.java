@@ -120,7 +120,7 @@ record RecoverDialog(PlanDialog review, PlanReport.Cluster target) {
             .toList();
     return context()
         .confirms(
-            "Vault's API would give these items new IDs, which breaks references to them: %s\nTo keep the original IDs, the CLI must pause all client requests while it writes to storage. This causes brief downtime and needs an administrator's token. Plan with a pause?"
+            "Recovering through Vault's API would give these items new IDs, which breaks references to them: %s\nTo keep the original IDs, the CLI must pause all client requests while it writes to storage. This causes brief downtime and needs an administrator's token. Plan with a pause?"
                 .formatted(Problems.firstOf(paths, ", ")));
   }
 

@@ -20,8 +20,8 @@ final class ScheduleTexts {
     if (schedule.mayLoseWrites()) {
       lines.add(
           schedule.attempts() == 1
-              ? "With --allow-lost-writes, the CLI won't retry if Vault accepts a write during the downtime. Such a write will be lost."
-              : "If Vault writes data during the downtime, the CLI starts over to keep that data: up to %d attempts will be made, taking about %s in total. Any writes during the last attempt will be lost."
+              ? "Any write that Vault still accepts during the downtime will be lost. Because you passed --allow-lost-writes, the CLI won't retry to keep it."
+              : "If Vault writes data during the downtime, the CLI starts over to keep that data. It makes up to %d attempts, taking about %s in total. Because you passed --allow-lost-writes, any writes during the last attempt will be lost."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -41,14 +41,14 @@ final class ScheduleTexts {
       lines.add(
           "Warning: Static roles rotate so often that a rotation may happen during the downtime. "
               + (schedule.mayLoseWrites()
-                  ? "If it happens during the last attempt, Vault loses the new password and returns the old, invalid one until you rotate that role."
+                  ? "If one does, the recovery may overwrite the new password in Vault. Vault then returns the old, invalid password until you rotate that role."
                   : "If one does, the CLI retries the recovery. If all attempts fail, temporarily increase the roles' rotation_period."));
     }
     return lines;
   }
 
   static String refusal(PauseSchedule schedule) {
-    return "Tokens or leases expire so often that some would expire during the downtime. Each expiration writes to storage, and the CLI stops rather than overwrite what could be a client's write. %s Nothing was changed. To continue anyway, and lose any writes made during the downtime, add --allow-lost-writes."
+    return "The recovery didn't start, because it could overwrite a client's write. Nothing was changed.\nTokens or leases expire so often that some would expire during the downtime, and each expiration writes to storage. %s\nTo continue anyway, and lose any writes made during the downtime, add --allow-lost-writes."
         .formatted(why(schedule));
   }
 
@@ -58,9 +58,9 @@ final class ScheduleTexts {
         + byRole.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
             .limit(NAMED)
-            .map(role -> "\n  %d of %s".formatted(role.getValue(), Printable.line(role.getKey())))
+            .map(role -> "\n  %d issued by %s".formatted(role.getValue(), Printable.line(role.getKey())))
             .collect(Collectors.joining())
-        + (byRole.size() > NAMED ? "\n  and those of other roles" : "");
+        + (byRole.size() > NAMED ? "\n  and more, issued by other roles" : "");
   }
 
   private static String why(PauseSchedule schedule) {
@@ -77,7 +77,7 @@ final class ScheduleTexts {
                       "sys/metrics lacks the required counters. In the servers' telemetry stanza, allow vault.route, vault.token, vault.expire and vault.database in prefix_filter.";
                 })
             .orElseGet(() ->
-                "the snapshot doesn't say when %s rotates next. Upgrade Vault, and let that role rotate once."
+                "a password rotation also writes to storage, and the snapshot doesn't say when %s rotates next. Upgrade Vault, and let that role rotate once."
                     .formatted(Printable.line(schedule.unknownRotations().getFirst())));
   }
 }

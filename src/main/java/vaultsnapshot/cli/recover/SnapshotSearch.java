@@ -76,7 +76,7 @@ final class SnapshotSearch implements AutoCloseable {
             && context.namespace().isEmpty()
             && !opened.namespaces().isEmpty()) {
           context.note(
-              "For a path in a namespace, begin it with the namespace, or set VAULT_NAMESPACE.");
+              "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
         }
       }
     }

@@ -73,7 +73,7 @@ public final class UndoCommand implements Callable<Integer> {
       converter = RelativeTime.class,
       arity = "0..1",
       description =
-          "Revert changes made up to this time or snapshot, just after the incident (default: now).")
+          "Revert changes made up to this time or snapshot (default: now). Pick one just after the incident.")
   private Optional<String> to = Optional.empty();
 
   @Option(
@@ -100,13 +100,13 @@ public final class UndoCommand implements Callable<Integer> {
       names = "--old-credentials",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Also revert this item's passwords and keys. Repeatable.")
+      description = "Also replace this item's current passwords and keys with the old ones. Repeatable.")
   private List<String> oldCredentials = List.of();
 
   @Option(
       names = "--exact",
       description =
-          "Write roles directly to storage instead of through the API. Causes brief downtime.")
+          "Write roles directly to storage, for example if the API rejects them. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

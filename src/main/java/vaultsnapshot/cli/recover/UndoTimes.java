@@ -70,11 +70,11 @@ record UndoTimes(
     UncoveredTime end = uncovered.orElseThrow();
     String asked =
         TimeConverter.timeOfDay(typedFrom)
-            .map(start -> "You asked for %s to %s.".formatted(start, end.asked()))
+            .map(start -> "You asked to revert changes from %s to %s.".formatted(start, end.asked()))
             .orElse("You asked to revert changes up to %s.".formatted(end.asked()));
     return end.next()
         .map(next ->
-            "%s The nearest snapshots are from %s and %s. Every change between them would be reverted, including intended ones."
+            "%s 'undo' can only compare snapshots, and the nearest ones cover a longer period: %s to %s. Every change between them would be reverted, including intended ones."
                 .formatted(asked, firstTime, next.time()))
         .orElse(
             "%s There is no later snapshot yet. If the cluster's current data is used as the end point, every change since %s would be reverted, including work done after the incident."
@@ -85,7 +85,7 @@ record UndoTimes(
   String commands() {
     UncoveredTime end = uncovered.orElseThrow();
     String later =
-        "To do that, run:\n  " + commandEndingAt(end.next().map(UncoveredTime.Next::key));
+        "To revert all of those changes, run:\n  " + commandEndingAt(end.next().map(UncoveredTime.Next::key));
     return selectsOneSnapshot()
         ? later
         : "%s\nIf the incident was over by %s, run:\n  %s"

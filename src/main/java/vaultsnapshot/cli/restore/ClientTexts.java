@@ -17,9 +17,7 @@ final class ClientTexts {
   static List<String> steps(Optional<Consequences> known, Folding folding) {
     if (known.isEmpty()) {
       return List.of(
-          "Issue new credentials to clients that can't log in again on their own: those with a"
-              + " single-use secret ID or a manually created token, such as another Vault that"
-              + " uses this cluster for transit auto-unseal.",
+          "Issue new credentials to clients that use a single-use secret ID or a manually created token, because they can't log in again on their own. One example is another Vault that uses this cluster for transit auto-unseal.",
           RESTART);
     }
     Consequences consequences = known.get();

@@ -37,7 +37,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     return items.unread().isEmpty()
         ? count
         : count
-            + "\nAny changes in these namespaces, which couldn't be read, will also be lost: "
+            + "\nThe CLI couldn't read these namespaces. Any changes in them will also be lost: "
             + Printable.line(String.join(", ", items.unread()));
   }
 
@@ -56,7 +56,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         + row(
             "Passwords",
             list(
-                "In Vault, these items will revert to older passwords or keys. If the external system expects the current ones, Vault will fail to authenticate to it, or will return an outdated password:",
+                "These items will revert to older passwords or keys in Vault, but not in the external systems. Vault may then fail to log in to those systems, or give clients an outdated password:",
                 rotations.passwords()),
             list(
                 "These static roles are due for rotation, so Vault will rotate their"
@@ -69,7 +69,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             "Expired",
             leases(
                 consequences.isCompared()
-                    ? "These tokens and leases are in use, but the restore discards their renewals (or their parent token's), so they will have expired. Vault will revoke them immediately and delete their database and cloud users:"
+                    ? "Vault will revoke these active tokens and leases right after the restore, and delete their database and cloud users. The restore resets them (or their parent token) to an expiry time that has passed:"
                     : "These tokens and leases will be restored as expired, even if clients renewed them after the snapshot. Vault will revoke them immediately and delete the database and cloud users created for them:",
                 consequences.leases().expiring()))
         + row(
@@ -125,7 +125,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
     return hasBackup
         ? "After the restore, you will get commands that recover the current keys and"
             + " passwords from the pre-restore backup."
-        : "With --no-backup, the current keys and passwords will be permanently lost. Omit it so that you can recover them after the restore.";
+        : "With --no-backup, the current keys and passwords will be permanently lost. To be able to recover them after the restore, omit --no-backup.";
   }
 
   private String revoked() {

@@ -36,7 +36,7 @@ final class DeclarationTexts {
     String blocks =
         declared
             .map(known -> known.blocks().stream().map("\n  "::concat).collect(Collectors.joining()))
-            .map(" The file declares:"::concat)
+            .map(" The configuration file has these blocks:"::concat)
             .orElse("");
     return ("In that case, remove the 'audit' or 'plugin' block mentioned in the log from each"
             + " node's configuration file, restart the nodes, and follow %s.%s")

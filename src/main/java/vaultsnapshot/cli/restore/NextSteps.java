@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
   private static final String NEW_SPARE_KEY =
-      "Create a new spare key after this cluster's first backup, because the spare key that decrypted this snapshot can't decrypt the cluster's future snapshots:\n  "
+      "Create a new spare key after this cluster's first backup. A spare key decrypts snapshots if the seal's key is lost, and the one you just used won't work for this cluster's future snapshots:\n  "
           + CommandContext.program()
           + " spare-key";
 
@@ -38,8 +38,7 @@ final class NextSteps {
   /** Returns how to undo the restore. */
   static String undo(ClusterComparison comparison, String backup) {
     if (comparison.target().contents().isEmpty()) {
-      return ("This cluster is new, so there is nothing to roll back to. Its backup %s has no"
-              + " secrets engines, auth methods or policies.")
+      return ("This cluster is new, so there is nothing to roll back to: it has only the default mounts and policies. The CLI backed it up anyway, to %s")
           .formatted(backup);
     }
     // The data of another cluster will hide that the backup was taken from this one.
@@ -84,7 +83,7 @@ final class NextSteps {
     boolean newCluster = comparison.newCluster() && !plan.isRewritten();
     String outcome =
         newCluster && result.sealed()
-            ? "The node accepted the snapshot and sealed itself.\n" + report
+            ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n" + report
             : headline(result, report) + report + checks(result, folding) + pause(plan, result);
     outcome += RestoreTexts.reminders(plan);
     List<String> steps = new ArrayList<>();
@@ -153,7 +152,7 @@ final class NextSteps {
             + " later revoked or deleted.";
     return kept.isEmpty()
         ? "Log in with a token or user that existed when the snapshot was taken. " + old
-        : "The cluster's own %s still work. %s".formatted(String.join(" and ", kept), old);
+        : "The cluster's own %s from before the restore still work. %s".formatted(String.join(" and ", kept), old);
   }
 
   private static String checks(RestoreResult result, Folding folding) {
@@ -176,9 +175,8 @@ final class NextSteps {
       return "";
     }
     return (result.pause().equals(PauseState.UNKNOWN)
-            ? "The cluster is rejecting requests. The snapshot may have been taken while"
-                + " 'recover' had paused client requests. "
-            : "The snapshot was taken while 'recover' had paused client requests with rate limit quotas, so restoring it paused them again. ")
+            ? "The cluster is rejecting requests. The snapshot may contain the rate limit quotas that 'recover' uses to pause client requests. "
+            : "The restore paused client requests, because the snapshot was taken while 'recover' was blocking them with rate limit quotas. ")
         + StageTexts.state(result.pause(), plan.target().program())
         + "\n";
   }
@@ -211,11 +209,11 @@ final class NextSteps {
     return List.of(
         "%s Restart Vault on %s:\n  %s"
             .formatted(RestoreTexts.newSeal(comparison), name(node), restart(comparison, node)),
-        "%s. If that fails, check the node's log to see whether it applied the snapshot.\n  %s"
+        "%s. If it stays sealed, check its log to see whether it applied the snapshot.\n  %s"
             .formatted(
                 seal.isShamir()
-                    ? "Unseal it with the keys that were valid when the snapshot was taken"
-                    : "Check that it has unsealed itself",
+                    ? "Unseal the node with the keys that were valid when the snapshot was taken"
+                    : "Check that the node has unsealed itself",
                 unseal(comparison, node, seal)),
         """
         Start Vault on each remaining node with an empty data directory. Join it to the cluster%s:

@@ -35,7 +35,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     return "Once all nodes are running, recover the newer keys and passwords from the"
         + " pre-restore backup. Your encrypted data and external systems depend on them:\n"
         + recover(rotations.pathsToRecover(), REPLACE)
-        + "This also recovers the pre-restore settings of these items. After an attack, those may include the attacker's changes, so review the plan carefully before you confirm.\n";
+        + "This command also recovers the pre-restore settings of these items. If you restored because of an attack, it could bring back the attacker's changes, so review its plan before you confirm.\n";
   }
 
   /** Only OpenBao has namespaces. Each needs its parent. */
@@ -46,8 +46,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     }
     Set<String> namespaces = new TreeSet<>();
     keys.forEach(key -> namespaces.addAll(key.missingNamespaces()));
-    return "Some keys are in namespaces that the snapshot doesn't have. If you need those"
-        + " keys, create the namespaces and recover their secrets engines:\n"
+    return "A restore removes namespaces that the snapshot doesn't have, including their keys. If you need those keys, recreate the namespaces and recover their secrets engines from the pre-restore backup:\n"
         + namespaces.stream().map(this::create).collect(Collectors.joining())
         + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList(), "");
   }
@@ -68,9 +67,7 @@ record RepairTexts(Rotations rotations, URI cluster, String backup, boolean inNa
     if (paths.isEmpty()) {
       return "";
     }
-    return "These transit keys were trimmed or recreated after the snapshot. They now have"
-        + " the snapshot's key versions, which can't decrypt newer ciphertexts. To decrypt"
-        + " those too, recover each newer key under a different name:\n"
+    return "These restored transit keys can't decrypt newer ciphertexts, because someone trimmed or recreated the keys after the snapshot. To decrypt both old and new data, recover each newer key under a different name:\n"
         + paths.stream()
             .map(path -> recover(List.of(path), " --to " + shellWord(path + "-newer")))
             .collect(Collectors.joining())

@@ -90,13 +90,12 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--copy",
       description =
-          "Restore as a copy that won't interfere with the source cluster, which is still"
-              + " running.")
+          "Restore as a copy that won't interfere with the snapshot's source cluster. Use this if that cluster is still running.")
   private boolean copy;
 
   @Option(
       names = "--move",
-      description = "Take over from the source cluster, which is no longer running.")
+      description = "Take over the source cluster's leases and static roles. Use this if it is no longer running.")
   private boolean move;
 
   @Option(
@@ -108,7 +107,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Confirm without a prompt. HOST must match the cluster's host name. The value of the CLUSTER_NAME setting is also accepted if the snapshot was taken from this cluster.")
+          "Confirm without a prompt. HOST is the cluster's host name. If the cluster is empty or the snapshot is its own, the value of CLUSTER_NAME also works.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(names = "--dry-run", description = "Show the plan without changing anything.")
@@ -117,7 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--decrypt",
       description =
-          "Decrypt the snapshot to check the restore's impact, which --confirm otherwise skips. Reads the unseal keys from standard input.")
+          "Decrypt the snapshot to show the restore's impact in the plan, even with --confirm or in a script. Reads the unseal keys from standard input.")
   private boolean decrypt;
 
   @Option(
@@ -142,7 +141,7 @@ public final class RestoreCommand implements Callable<Integer> {
     formerOptions.refuseSecretFile();
     String argument = chosen.required();
     if (copy && move) {
-      throw HostConfirmation.refused("--copy and --move can't be used together");
+      throw HostConfirmation.refused("--copy and --move can't be used together. Use --copy if the snapshot's source cluster is still running, or --move if it isn't");
     }
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         VaultClient vault = connect(argument);
@@ -176,7 +175,7 @@ public final class RestoreCommand implements Callable<Integer> {
           UnknownContent.OF_CLUSTER,
           target.seal().isFound()
               ? List.of()
-              : List.of("a seal configuration in an unknown location"));
+              : List.of("seal settings that aren't stored where the CLI expects them"));
       return restoreRewritten(unsealer, cluster, snapshot, comparison, oldCluster);
     }
   }

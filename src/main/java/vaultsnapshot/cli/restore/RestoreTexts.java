@@ -207,7 +207,7 @@ public final class RestoreTexts {
     }
     boolean hasPresentData = plan.comparison().source() != ClusterComparison.Source.OTHER_CLUSTER;
     return (hasPresentData
-            ? "This plan can't show who regains access. Any access that was revoked, deleted or restricted since the snapshot will be restored.\n"
+            ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
         + "This plan can't show whether keys or passwords were rotated since the snapshot. If they were, the restore reverts Vault to the old ones, and Vault won't be able to decrypt newer ciphertexts or log in to its databases."
         + (hasPresentData && !hasBackup
@@ -215,7 +215,7 @@ public final class RestoreTexts {
             : "")
         + (review.consequences().isPresent()
             ? ""
-            : "\nThis plan can't show which tokens and leases have passed the expiry time recorded in the snapshot. Vault revokes those right after the restore, which deletes their database and cloud users.")
+            : "\nThis plan can't show which tokens and leases will be restored as expired, even if clients renewed them. Vault revokes those right away, which deletes their database and cloud users.")
         + "\n"
         + reason;
   }
@@ -232,13 +232,13 @@ public final class RestoreTexts {
     }
     List<String> logins = access.logins().get();
     if (logins.isEmpty()) {
-      return ends + " The snapshot has no auth method and no root token.";
+      return ends + " The snapshot has no auth method and no root token." + (access.keepsRootTokens() ? " To log in afterwards, use one of this cluster's root tokens." : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
     }
     return ends
         + (access.keepsRootTokens()
             ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
                 + " from the snapshot: "
-            : " To log in afterwards, use one of these from the snapshot: ")
+            : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")
         + Printable.line(String.join(", ", logins));
   }
 
@@ -258,7 +258,7 @@ public final class RestoreTexts {
    */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
-        ? "Without --copy, this is a move: this cluster takes over the snapshot's leases and static roles. It will delete the leases' database and cloud users as the leases expire, and rotate the roles' passwords, even if the source cluster's clients still use them.\nIf the source cluster is still running, add --copy. Otherwise, add --move."
+        ? "Without --copy, this is a move, which can break the source cluster's clients. This cluster takes over the snapshot's leases and static roles, so it will rotate the roles' passwords, and delete database and cloud users as their leases expire.\nIf the source cluster is still running, add --copy. Otherwise, add --move."
         : "";
   }
 
@@ -275,16 +275,14 @@ public final class RestoreTexts {
     }
     String nodes = String.join(", ", comparison.meta().nodes());
     if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
-      return ("The snapshot was taken on other nodes: %s.\nUnless you have replaced the nodes"
-              + " since then, this is a different cluster, and one of the two was cloned from"
-              + " the other. Check VAULT_ADDR.")
+      return ("The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. Otherwise, you are restoring into a different cluster (one is a clone of the other). Check VAULT_ADDR.")
           .formatted(nodes);
     }
     if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
       return "The snapshot comes from another cluster whose nodes had the same addresses: %s.\nThis is normal after a rebuild or an earlier restore. Otherwise, check VAULT_ADDR."
           .formatted(nodes);
     }
-    return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s."
+    return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s if you didn't expect this."
         .formatted(
             origin(snapshot, comparison),
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
@@ -300,7 +298,7 @@ public final class RestoreTexts {
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
-          ? "If the source cluster's nodes are still running, stop them first. Otherwise, this cluster's standbys will contact them, be told that they are not members, and then leave this cluster."
+          ? "Unless you use --copy, stop the source cluster's nodes first. If they are running, this cluster's standbys will contact them, be rejected as non-members, and then leave this cluster."
           : "";
     }
     return comparison.target().plugins().isKnown()
@@ -318,7 +316,7 @@ public final class RestoreTexts {
             ? origin(snapshot, comparison)
             : "another cluster that had the same node addresses as this one";
     return """
-    The snapshot comes from %s.
+    The snapshot comes from %s. What happens next depends on whether that cluster is still running:
       yes  This cluster becomes a copy. It gets no leases, expiring tokens, static roles or audit devices, so it can't interfere with the source cluster.
       no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
     Is that cluster still running? (y/n): \
@@ -360,7 +358,7 @@ public final class RestoreTexts {
           .formatted(present.type());
     }
     return present.type().equals(seal.type())
-        ? ("Make sure that the key %s still exists and that each node has permission to use"
+        ? ("Make sure that the snapshot's seal key %s still exists and that each node has permission to use"
                 + " it.")
             .formatted(seal.keyName())
         : "Set the seal '%s' with the key %s in each node's configuration, because only that key can unseal the restored data."

@@ -21,7 +21,7 @@ public final class StageTexts {
           "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
               + END;
       case REPEATING ->
-          "Data may have changed even though client requests were paused. Taking another snapshot so that no write is lost.";
+          "Data may have changed even though client requests were paused. Starting over with a new snapshot of the cluster, so that no write is lost.";
       case SENDING -> "Restoring. Don't interrupt this.";
       case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
       case STILL_APPLYING ->
@@ -43,10 +43,9 @@ public final class StageTexts {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
       case UNCLEAR ->
-          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log before you run the command again.";
+          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log before you run the command again: that line means that the node began to replace its data.";
       case ACCEPTED ->
-          "The node accepted the snapshot and is replacing the cluster's data. The node's"
-              + " log shows when this is done.";
+          "The node accepted the snapshot and continues to apply it, even though this command has stopped. The node's log shows when it is done.";
       case APPLIED -> "The cluster has the restored data.";
     };
   }
@@ -54,14 +53,14 @@ public final class StageTexts {
   /** Says whether the clients are paused, and how to end that. */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "Client requests are still paused, because these rate limit quotas couldn't be reset. Note each quota's settings, delete it, and recreate the ones that you had before. Then check rate_limit_exempt_paths in sys/quotas/config."
+      return "Client requests are still paused, because these rate limit quotas couldn't be reset. Run the commands below to show and delete each quota, and recreate those that existed before the pause. Then check rate_limit_exempt_paths in sys/quotas/config."
           + state.stuckLimits().stream()
               .map(Printable::shellWord)
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "The pause of client requests has ended. These rate limit quotas were changed to block requests, and their original rates were lost. The quotas have no effect until you set their rates again:"
+      return "The pause of client requests has ended. These rate limit quotas have no effect until you set their rates again. The CLI changed them to block requests during the pause, and no longer has their original rates:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());
@@ -82,7 +81,7 @@ public final class StageTexts {
                 : "-namespace=" + Printable.shellWord(namespace.parent()) + " ")
             + Printable.shellWord(namespace.name());
     return """
-    After the restore, %s will be unavailable until you seal %s and unseal it with its own keys:
+    After the data is written, %s will be unavailable until you seal the parent namespace %s and unseal it with its own keys:
       bao namespace seal %s
       bao namespace unseal %s\
     """
