@@ -105,7 +105,7 @@ final class LoginFailure {
             chain
                 .with(ProfileProperty.CREDENTIAL_PROCESS)
                 .map(name ->
-                    "Log in with the credential_process tool of the profile '%s', or correct credential_process in your AWS config file."
+                    "The profile '%s' gets its credentials from an external tool. Log in to that tool, or correct credential_process in your AWS config file."
                         .formatted(name)));
   }
 

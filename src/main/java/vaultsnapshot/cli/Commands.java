@@ -65,8 +65,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
       "Variables: AWS_REGION, AWS_PROFILE, VAULT_ADDR, VAULT_TOKEN, VAULT_CACERT,",
       "VAULT_TLS_SERVER_NAME, VAULT_HEADERS, VAULT_CLIENT_CERT and _KEY (also with",
       "BAO_), HTTPS_PROXY, NO_PROXY, S3_PATH_STYLE, TMPDIR, STAGING, NO_COLOR.",
-      "Exit codes: 0 success, 1 a damaged snapshot, a missing receipt or a failed",
-      "check, 2 wrong arguments or settings, 3 any other failure, 130 Ctrl-C."
+      "Exit codes: 0 success; 1 damaged snapshot, missing receipt (backup metadata) or",
+      "failed check; 2 wrong arguments or settings; 3 any other failure; 130 Ctrl-C."
     })
 public record Commands(CommandContext context) implements Callable<Integer> {
   /**

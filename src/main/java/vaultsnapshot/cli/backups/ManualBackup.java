@@ -46,7 +46,7 @@ public final class ManualBackup {
       environment
           .problems()
           .add(
-              "Or add --cluster NAME,",
+              "Instead of setting SNAPSHOT_BUCKET and CLUSTER_NAME, you can add --cluster NAME,",
               "which stores the snapshot in the bucket of that cluster's CloudFormation stack.");
     }
     environment.problems().throwIfAny("Configuration error");

@@ -70,7 +70,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
       context.print(
           file.isPresent()
               ? "Keep this file with the snapshots. You won't get an alert when a local spare key becomes outdated, so create a new spare key after each rekey."
-              : "The daily backup audit alerts you if the spare key becomes outdated, for"
+              : "The backup function's daily audit alerts you if the spare key becomes outdated, for"
                   + " example after a rekey.");
       context.print(
           ("To test the spare key, run: vault-snapshot verify %s --decrypt" + " --without-kms%s%s")
@@ -88,15 +88,15 @@ public final class SpareKeyCommand implements Callable<Integer> {
       if (SnapshotFile.find(chosen.value()).isPresent()
           || CatalogConnection.foreignKey(chosen.value()).isPresent()) {
         throw new InvalidInputException(
-            "--spare-key is missing. This snapshot isn't under a cluster's S3 prefix, so specify a"
-                + " file to write the spare key to");
+            "--spare-key is missing. This snapshot isn't under a cluster's S3 prefix, so the spare key"
+                + " can't be stored in the bucket. Add --spare-key FILE to write it to a new file");
       }
     } else if (Files.exists(file.get(), LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidInputException(
           "--spare-key",
           "the file exists. Older snapshots may need the spare key in it, so choose a new name");
     } else if (!Files.isWritable(file.get().toAbsolutePath().resolveSibling("."))) {
-      throw new InvalidInputException("--spare-key", "its directory doesn't exist or is read-only");
+      throw new InvalidInputException("--spare-key", "the file's directory doesn't exist or is read-only. Choose a path in a writable directory");
     }
   }
 
@@ -118,9 +118,9 @@ public final class SpareKeyCommand implements Callable<Integer> {
     return """
     A spare key changes who can read this cluster's secrets:
       - Anyone with %d of the recovery keys, a snapshot and the spare key can decrypt every secret without KMS.
-      - This can't be undone. The key they can extract from one snapshot also decrypts later snapshots.
-      - To lock them out of new data, run 'vault operator rotate' and rekey the root key. They can still read any secret that hasn't been rewritten since.
-      - A spare key doesn't help if the bucket's KMS key is lost.
+      - This can't be undone: that person can extract the root key, which also decrypts later snapshots.
+      - If the root key is ever extracted, protect new data: run 'vault operator rotate' and rekey the root key. Each existing secret stays readable with the old keys until you rewrite it.
+      - A spare key replaces only the auto-unseal KMS key. It doesn't help if the bucket's KMS key is lost.
     The spare key will match the cluster's keys as of %s. If you have rekeyed since then, take a backup first.
     To create it, enter the recovery keys. To cancel, press Ctrl-C.\
     """

@@ -14,7 +14,7 @@ import vaultsnapshot.cli.terminal.ExitCode;
     name = "completion",
     mixinStandardHelpOptions = true,
     header = "Generate a completion script for bash or zsh.",
-    description = "Add the line for your shell to ~/.bashrc or ~/.zshrc.",
+    description = "To enable completion, add the matching example below to ~/.bashrc or ~/.zshrc.",
     footer = {
       "  source <(vault-snapshot completion bash)",
       "  source <(vault-snapshot completion zsh)"

@@ -100,7 +100,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   }
 
   private String uncovered(UncoveredTime time, String typedFrom) {
-    return "This diff doesn't cover the time from %s to %s. %s, run:\n  %s diff %s%s%s%s"
+    return "This diff ends at the last snapshot before the time you asked for, so it doesn't cover the time from %s to %s. %s, run:\n  %s diff %s%s%s%s"
         .formatted(
             time.snapshotTime(),
             time.asked(),
@@ -187,7 +187,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
         (paths.size() <= MAX_TYPED ? paths : List.of(scope.path().replaceFirst("/?$", "/")))
             .stream().map(Printable::shellWord).collect(Collectors.joining(" "));
     return Optional.of(
-        "To revert the last change, made before %s, run:\n  %s recover %s --snapshot %s --overwrite%s"
+        "To revert the last change (in the interval ending %s), run:\n  %s recover %s --snapshot %s --overwrite%s"
             .formatted(
                 interval.until(),
                 CommandContext.program(),

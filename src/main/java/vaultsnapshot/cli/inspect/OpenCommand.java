@@ -76,7 +76,7 @@ public final class OpenCommand implements Callable<Integer> {
   @Option(
       names = "--record",
       description =
-          "Save COMMAND's success or failure in S3, so that 'status' shows it as the latest restore test.")
+          "Save COMMAND's success or failure in CloudWatch, so that 'status' shows it as the latest restore test.")
   private boolean record;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
@@ -128,7 +128,8 @@ public final class OpenCommand implements Callable<Integer> {
     if (before > 1 || (command.isEmpty() && (record || separator >= 0))) {
       throw new InvalidInputException(
           "Invalid arguments",
-          "put the command after --, for example: open newest -- vault kv get a/b");
+          (record && command.isEmpty() ? "--record needs a command to run as the test, so " : "")
+              + "put the command after --, for example: open newest -- vault kv get a/b");
     }
     argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
   }
@@ -168,7 +169,7 @@ public final class OpenCommand implements Callable<Integer> {
           RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
               "Any user on this machine can log in to the temporary server with the snapshot's passwords, secret IDs and root tokens, including those that were later deleted from your cluster.");
-          String time = selected.takenAt().map(", %s,"::formatted).orElse("");
+          String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
           context.note(
               selected.title() + time + " is open. Nothing that you do here changes your cluster.");
           return server;

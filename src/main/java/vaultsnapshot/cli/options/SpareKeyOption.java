@@ -17,7 +17,7 @@ public class SpareKeyOption {
       paramLabel = "FILE",
       order = 1,
       description =
-          "If the KMS key is unavailable, use this file from 'spare-key' instead of the spare keys in the bucket.")
+          "If the KMS key is unavailable, decrypt with this file, created by the 'spare-key' command (default: the spare keys in the bucket).")
   private Optional<Path> file = Optional.empty();
 
   public Optional<Path> file() {

@@ -77,7 +77,7 @@ public final class AccessTexts {
             ? new FullPath(roles.getFirst()).typedIn(namespace)
             : "ROLE_PATH";
     return Optional.of(
-        "%s became valid again. To destroy one, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"
+        "%s became valid again. To destroy an unwanted secret ID, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"
             .formatted(
                 Amounts.count(roles.size(), "secret ID"),
                 SafeText.word(role + "/secret-id-accessor/destroy")));

@@ -34,7 +34,7 @@ final class ProblemTexts {
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
               .formatted(note.ownPath(), note.count(0, "secret"));
       case IS_NAMESPACE -> "This is a namespace. Specify the mounts or items in it.";
-      case NAMESPACE_UNAVAILABLE -> "Its namespace doesn't exist, or your token can't use it.";
+      case NAMESPACE_UNAVAILABLE -> "This path's namespace doesn't exist, or your token can't use it. Check the namespace and your token's policies.";
       case OUTSIDE_MOUNTS ->
           "This storage entry belongs to no mount, so only 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->
@@ -46,15 +46,15 @@ final class ProblemTexts {
           "Nothing is mounted at %s. Add that path to the command to recover the mount too."
               .formatted(note.paths());
       case MOUNT_REPLACED ->
-          "Its mount was disabled, or the snapshot is from another cluster. This item only works with the original mount's salts and keys, so recover the entire mount:"
+          "This item needs the salts and keys of its original mount, which isn't in the cluster (the mount was disabled, or the snapshot is from another cluster). Recover the entire mount:"
               + note.suggest().recover(note.other(), "--whole");
       case MOUNT_IN_OTHER_NAMESPACE ->
-          "Its mount has moved to another namespace. Move the mount back first.";
+          "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
-          "This mount was moved to %s, and a different mount now uses its original path. Move that mount away to free the path, then retry."
+          "This mount was moved to %s after the snapshot, and can't move back because a different mount now uses its original path. Move the other mount elsewhere, then retry."
               .formatted(note.paths());
       case MOUNT_TYPE_CHANGED ->
-          "The mount was %s and is now %s. Vault can't change a mount's type back."
+          "The mount was %s and is now %s. Vault can't change a mount's type back. If you need the old type, enable a new mount and copy the data to it."
               .formatted(note.value(0), note.value(1));
       case PLUGIN_MISSING ->
           "This mount needs the plugin %s. Register the plugin first.".formatted(note.values());
@@ -63,31 +63,34 @@ final class ProblemTexts {
       case QUOTA_FROM_PAUSE ->
           "The snapshot was taken while 'recover' or 'undo' had lowered the rate limit quotas to block client requests, so it doesn't contain your real limits. Choose another snapshot.";
       case QUOTA_MOUNT_MOVED ->
-          "This quota's mount had moved from %s, and the snapshot doesn't have the new path. Create a quota with this name, the mount's current path and a high rate. Then retry with --overwrite to recover the quota's settings."
+          "The snapshot has an outdated path for this quota (%s), because the mount was moved before the snapshot was taken. Create a placeholder quota with the same name, the mount's current path and a high rate. Then retry with --overwrite to recover the other settings."
               .formatted(note.paths());
       case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
       case NEEDS_EXACT ->
           "Vault's API can't unset %s. Add --exact to revert the change in Vault's storage instead, which needs downtime."
               .formatted(note.values());
       case DIFFERENT_KEY ->
-          "Vault has a different key with this name: it was recreated, trimmed or restored. To recover the old key under another name, use 'recover' with --to. To replace the current key, use --old-credentials: with 'undo', the current key is kept under a new name; with 'recover', it is deleted permanently.";
+          "Vault has a different key with this name: the key was recreated, trimmed or restored after the snapshot. To keep both keys, recover the old key under another name: use 'recover' with --to. "
+              + (note.isUndo()
+                  ? "To give the old key this name and keep the current key under a new name, use --old-credentials with this path."
+                  : "To permanently delete the current key and replace it with the old one, use --overwrite with --old-credentials.");
       case KEY_TRIMMED ->
-          "Its versions before %s were trimmed, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
+          "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "This item keeps its current %s, because the old settings may not work with its current password or key. To revert both settings and credentials, run:%s"
+          "Not reverted: %s. The snapshot's settings may not work with this item's current password or key, which is kept by default. To revert both settings and credentials, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
       case ROLE_ID_TAKEN ->
-          "A different role now has its role ID. Change the other role's ID, then retry.";
+          "A different role now uses this role's original role ID. Change the other role's ID, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
-          "%s now manages one of this LDAP library's accounts. Remove the account from that role or library, or exclude this library."
+          "One of this LDAP library's service accounts is now managed by %s. Remove the account there and retry, or skip this library with --exclude."
               .formatted(note.paths());
       case NAME_IN_USE ->
-          "A different item now has its name. Rename the other item, then retry. Or, if the other item was renamed after the snapshot, recover both together so that each gets its old name.";
+          "A different item now has this item's original name. Rename the other item, then retry. Or, if the other item was renamed after the snapshot, recover both together so that each gets its old name.";
       case ISSUER_NAME_IN_USE ->
-          "A different CA now has its name. Rename that CA, then retry:"
+          "A different CA in the cluster now has this name. Rename that CA with this command, then retry:"
               + note.suggest().vault("patch", note.ownPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
           "The cluster no longer has the CA that this item uses. Add %s to the command to recover the CA too."
@@ -95,26 +98,26 @@ final class ProblemTexts {
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->
-          "%s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate."
+          "The parent CA in %s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject this CA's certificates, so issue a new CA certificate."
               .formatted(note.paths());
       case IDENTITY_RECREATED ->
           "The original was deleted, and a different entity or group now has its name. To replace the new one with the original, add --exact --overwrite. To keep both, rename the new one first.";
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
-          "Its alias now belongs to %s, which can't be deleted automatically because it was excluded, disabled or edited. Write down that entity's settings, delete it, and retry. Then apply the settings to the recovered entity."
+          "This item's alias now belongs to %s. That entity isn't deleted automatically, because you excluded it or someone disabled or edited it. To free the alias, write down that entity's settings and delete it. Then retry, and apply those settings to the recovered entity."
               .formatted(note.paths());
       case GROUP_CYCLE ->
-          "Adding this group back to %s would create a membership cycle. Remove that group from this group's subgroups, then retry."
+          "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "The snapshot's version of this item refers to an ID that no longer exists, so recovering it alone would break a reference that works now. In the same run, also recover %s %s."
+          "Recovering this item alone would replace a working reference with an ID that no longer exists. To bring that ID back in the same run, also recover %s %s."
               .formatted(note.paths(), withOldId(note));
       case DEAD_REFERENCE ->
-          "It refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
+          "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
               .formatted(note.paths(), withOldId(note));
       case ID_IN_USE ->
-          "Recovering this item replaces its current ID, which is still used by %s. Recover those items in the same run, or remove the ID from them."
+          "Recovering this item would change its ID, and break the references to its current ID in %s. Recover the referring items in the same run, or remove the ID from them."
               .formatted(note.paths());
       case TOKEN_LOSES_ENTITY ->
           "This run would delete or disable your own token's entity, %s.".formatted(note.values());
@@ -137,7 +140,7 @@ final class ProblemTexts {
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
       case NOT_IN_SAVED_PLAN -> "would now have to be written too, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
-      case NEEDS_NEW_PAUSE -> "now needs downtime, which it didn't in the saved plan";
+      case NEEDS_NEW_PAUSE -> "now needs downtime, but didn't when the plan was saved";
     };
   }
 
@@ -153,7 +156,7 @@ final class ProblemTexts {
   }
 
   private static String kvCommands(NoteText note) {
-    return "Vault still holds version %s, which predates the snapshot. Its value wasn't compared with the snapshot's. To make that version current, run:%s%s"
+    return "You may not need the snapshot: Vault still holds version %s, which predates the snapshot. Its value wasn't compared with the snapshot's. To make that version current, run:%s%s"
         .formatted(
             note.value(0),
             Boolean.parseBoolean(note.value(1))
