@@ -47,7 +47,7 @@ record RetentionCheck(
   private static final int MAX_NAMED = 5;
 
   private static final String BRING_BACK =
-      " S3 keeps deleted snapshots for at least seven days. To undelete them, follow docs/operate/retention.md. After seven days, this problem is no longer reported.";
+      " S3 keeps deleted snapshots for at least seven days. To undelete them, follow docs/operate/retention.md. The backup audit stops reporting this after seven days, even if you do nothing.";
 
   /**
    * Reports deleted snapshots.
@@ -81,7 +81,7 @@ record RetentionCheck(
   private static String describe(Loss loss) {
     List<String> keys = loss.keys();
     if (keys.isEmpty()) {
-      return "Everything under the cluster's S3 prefix was deleted before %s, including the files that track which snapshots existed.%s"
+      return "Everything under the cluster's S3 prefix was deleted, including the files that track which snapshots existed. The backup audit noticed this at %s.%s"
           .formatted(loss.noticedAt(), BRING_BACK);
     }
     return "Snapshots were deleted before their retention period expired: %s%s%s"
@@ -135,7 +135,7 @@ record RetentionCheck(
             if (tag.isPresent() && newest(catalog.listFolder()).contains(name)) {
               problems.add(
                   name.key(),
-                  "The snapshot is one of the newest, but its tag %s=%s lets it expire. Find out who added the tag (PutObjectTagging in CloudTrail, if your trail logs S3 data events), and remove it: aws s3api delete-object-tagging --bucket %s --key %s"
+                  "The snapshot is one of the newest and must be kept, but its tag %s=%s lets S3's lifecycle rules delete it. Find out who added the tag (PutObjectTagging in CloudTrail, if your trail logs S3 data events). Remove the tag with: aws s3api delete-object-tagging --bucket %s --key %s"
                       .formatted(
                           Tier.TAG, tag.get(), catalog.bucket().settings().bucket(), name.key()));
             }

@@ -71,7 +71,7 @@ final class SpareKeyCheck {
     String expected = before.map(AuditedSpareKey::sha256).orElse(sha256);
     known.put(key, new AuditedSpareKey(key, expected, Optional.empty()));
     if (!sha256.equals(expected)) {
-      problems.add(key, "The spare key was changed after it was stored. " + bringBack(key));
+      problems.add(key, "The spare key was changed after it was stored, so it may no longer decrypt snapshots if Vault's auto-unseal KMS key is lost. " + bringBack(key));
       return;
     }
     try {
@@ -103,12 +103,12 @@ final class SpareKeyCheck {
     known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
     problems.add(
         spare.key(),
-        "The spare key is gone, so the snapshots that it could decrypt may be unreadable if Vault's auto-unseal KMS key is lost. The backup audit reports this for %d days. %s"
+        "The spare key is gone from the bucket. Without it, you may be unable to decrypt snapshots if Vault's auto-unseal KMS key is lost. The backup audit reports this for %d days. %s"
             .formatted(REPORT_LOSS.toDays(), bringBack(spare.key())));
   }
 
   private String bringBack(String key) {
-    return "%s, and look for an earlier S3 version of this spare key: aws s3api list-object-versions --bucket %s --prefix %s"
+    return "%s to create a new one. Older snapshots may still need the original, so also look for its earlier S3 version: aws s3api list-object-versions --bucket %s --prefix %s"
         .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
   }
 
@@ -130,13 +130,13 @@ final class SpareKeyCheck {
     if (sameRootKey.isEmpty()) {
       problems.add(
           folder.prefix(),
-          "The spare keys may no longer decrypt the newest snapshot, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s. Keep the older spare keys for the older snapshots."
+          "The spare keys may no longer decrypt the newest snapshot, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s to create a new spare key, which decrypts snapshots if the KMS key is lost. Keep the older spare keys for the older snapshots."
               .formatted(RUN));
     } else if (sameRootKey.stream()
         .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
       problems.add(
           folder.prefix(),
-          "The cluster's recovery keys may have changed, and only the previous recovery keys can decrypt the existing spare keys. %s with the current recovery keys."
+          "The cluster's recovery keys may have changed. The existing spare keys, which decrypt snapshots if the KMS key is lost, only work with the previous recovery keys. %s with the current recovery keys to create a new one."
               .formatted(RUN));
     }
   }

@@ -26,7 +26,7 @@ import vaultsnapshot.core.tasks.Task;
  */
 public record BucketCheck(Bucket bucket) {
   private static final String APPLY =
-      " Deploy the stack again, or set up your own bucket as docs/setup/existing-bucket.md describes.";
+      " If the stack created the bucket, deploy the stack again. If you use your own bucket, configure it as docs/setup/existing-bucket.md describes.";
 
   /** The condition key of statements that exempt administrators. */
   private static final String ADMINISTRATORS = "aws:PrincipalArn";
@@ -95,8 +95,8 @@ public record BucketCheck(Bucket bucket) {
         ? new Assessment(PASSED, "Lifecycle rules expire only superseded snapshots.")
         : new Assessment(
             WARNING,
-            "Lifecycle rules are missing or different: %s.%s"
-                .formatted(String.join(", ", differences), APPLY));
+            "Lifecycle rules are missing or differ from what the stack expects: %s.%s"
+                .formatted(String.join("; ", differences), APPLY));
   }
 
   private List<String> differences(List<LifecycleRule> rules) {
@@ -123,7 +123,7 @@ public record BucketCheck(Bucket bucket) {
         differences.add("only some " + tier.tagValue() + " snapshots expire");
       } else if (found.isPresent() && !coverAll(own, LifecycleRule::noncurrentDays)) {
         differences.add(
-            "no NoncurrentVersionExpiration for all versions of %s snapshots, so a versioned bucket keeps them forever"
+            "no NoncurrentVersionExpiration rule covers all %s snapshots, so S3 keeps deleted versions forever"
                 .formatted(tier.tagValue()));
       }
     }
@@ -131,14 +131,14 @@ public record BucketCheck(Bucket bucket) {
         .filter(kept -> kept < NONCURRENT_DAYS)
         .ifPresent(kept ->
             differences.add(
-                "NoncurrentDays is %d, so deleted snapshots aren't recoverable for the expected %d days"
+                "NoncurrentDays is %d, but must be at least %d to give you time to undelete a snapshot"
                     .formatted(kept, NONCURRENT_DAYS)));
     rules.stream()
         .filter(
             rule -> rule.removesVersions() && !Tier.isTag(rule.tags().getOrDefault(Tier.TAG, "")))
         .forEach(rule ->
             differences.add(
-                "the lifecycle rule %s deletes snapshots that you tagged to be kept"
+                "the lifecycle rule '%s' deletes snapshots that you tagged to be kept"
                     .formatted(rule.id())));
     if (!coverAll(rules, LifecycleRule::abortDays)) {
       differences.add(

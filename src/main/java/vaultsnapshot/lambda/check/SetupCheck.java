@@ -262,13 +262,13 @@ public final class SetupCheck {
         throw denied;
       }
       throw new ExplainedException(
-          "%s The token's permission to take snapshots couldn't be checked. The token's policy in the root namespace must also contain: %s"
+          "The token's permission to take snapshots couldn't be checked: %s For the backups themselves, the token's policy in the root namespace must also contain: %s"
               .formatted(Failures.sentence(denied), SNAPSHOT_POLICY),
           denied);
     }
     if (!capabilities.contains("read") && !capabilities.contains("root")) {
       throw new ExplainedException(
-          "The token has only the capabilities %s for snapshots. Add this to its policy in the root namespace: %s"
+          "The function's Vault token can't take snapshots: it has only the capabilities %s for the snapshot path. Add this to its policy in the root namespace: %s"
               .formatted(capabilities, SNAPSHOT_POLICY));
     }
     return capabilities;

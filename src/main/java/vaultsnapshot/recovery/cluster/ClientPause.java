@@ -131,7 +131,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          "Client requests are still paused by a 'recover' or 'undo' that %s started at %s. Until the pause ends, Vault rejects them. Nothing was changed. If that command is no longer running, run: vault-snapshot end-pause"
+          "Client requests are still paused (Vault is rejecting them) by an earlier 'recover' or 'undo' that %s started at %s. Nothing was changed by this run. If the earlier command is still running, wait for it to finish. Otherwise, run: vault-snapshot end-pause"
               .formatted(pause.get().by(), pause.get().since()));
     }
   }
@@ -147,7 +147,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // The restore notices its end by a mark in the cubbyhole.
     if (Json.text(token, "type").equals(Optional.of("batch"))) {
       throw new ExplainedException(
-          "Your token is a batch token, so it has no cubbyhole, which this command needs to detect when Vault has finished restoring. Use a service token: log in with a role or user whose token_type is 'service'.");
+          "Your token is a batch token, but this command needs a service token. Log in with a role or user whose token_type is 'service'. The command uses the token's cubbyhole to detect when Vault has applied the data, and a batch token has no cubbyhole.");
     }
     TokenStatus status = TokenStatus.read(token);
     if (status.isLimited()
@@ -190,7 +190,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
     if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
-          "Client requests can't be paused, because Vault didn't store the exempt paths in %s. Without them, the rate limit that blocks clients would block this command too. Vault 1.5 ignores rate_limit_exempt_paths. Upgrade Vault."
+          "Client requests can't be paused, because the server ignored rate_limit_exempt_paths in %s, as Vault 1.5 does. This command blocks clients with a rate limit, and would block itself without that setting. Upgrade Vault."
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {
@@ -247,7 +247,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (!isIntact || !others.isEmpty()) {
       throw new ExplainedException(
-          "Someone changed a rate limit quota or ran 'end-pause' while this command was using quotas to block client requests. Their change was kept. Run this command again.");
+          "Someone changed a rate limit quota or ran 'end-pause' while this command was using quotas to block client requests. This command stopped so that it wouldn't overwrite their change. Run this command again.");
     }
   }
 

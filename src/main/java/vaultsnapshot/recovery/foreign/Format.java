@@ -96,7 +96,7 @@ enum Format {
       Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
       "base64 text",
       Kind.PACKED),
-  EMPTY("\\z", "empty", Kind.OTHER, "The program that wrote it probably failed."),
+  EMPTY("\\z", "an empty file", Kind.OTHER, "The program that wrote it probably failed."),
   JSON(
       Format.MARK + "\\s*[{\\[][\\s\\x00]*[\"{]",
       "JSON, such as an error response saved by curl, or an export of secrets",
@@ -119,7 +119,7 @@ enum Format {
   static final int START_BYTES = 16 << 10;
 
   static final String FOUR_FILES =
-      "A snapshot is a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
+      "Vault can only restore a whole snapshot: a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
 
   private static final String TEXT = "[\\s\\e\\x20-\\xff]";
 

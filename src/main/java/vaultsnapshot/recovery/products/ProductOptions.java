@@ -73,16 +73,16 @@ public final class ProductOptions {
               json -> number(json, "not_after_behavior") == 3),
           widens(
               POLICY,
-              "denied_parameters for the values in a list",
+              "checking each element of a list against denied_parameters",
               policy(PolicyText::deniesValues)),
-          widens(POLICY, "Vault's order of wildcard rules for 'list'", listsMoreIn(true)),
+          widens(POLICY, "Vault's precedence of wildcard policy paths in LIST requests", listsMoreIn(true)),
           breaks(
               POLICY,
-              "allowed_parameters for the values in a list",
+              "checking each element of a list against allowed_parameters",
               policy(PolicyText::allowsValues)),
           breaks(POLICY, "ignoring control_group", policy(text -> text.has("control_group"))),
-          breaks(PKI_ROLE, "'*' in the values of templates", ProductOptions::hasPkiTemplate),
-          breaks(SSH, "',' and '*' in the values of templates", ProductOptions::hasSshTemplate),
+          breaks(PKI_ROLE, "'*' in identity template values", ProductOptions::hasPkiTemplate),
+          breaks(SSH, "',' and '*' in identity template values", ProductOptions::hasSshTemplate),
           breaks(
               DATABASE,
               "tls_ca, tls_certificate and private_key of PostgreSQL",
@@ -144,9 +144,9 @@ public final class ProductOptions {
           widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
           widens(
               POLICY,
-              "rejecting a list of allowed values in allowed_parameters",
+              "OpenBao's stricter allowed_parameters check (which rejects a list even if each element is allowed)",
               policy(PolicyText::allowsValues)),
-          widens(POLICY, "OpenBao's order of wildcard rules for 'list'", listsMoreIn(false)),
+          widens(POLICY, "OpenBao's precedence of wildcard policy paths in LIST requests", listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
 
   private ProductOptions() {}

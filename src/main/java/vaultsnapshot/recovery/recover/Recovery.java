@@ -151,11 +151,11 @@ public final class Recovery {
     if (left.state() != State.SAME) {
       String rest =
           left.state() == State.MISSING
-              ? "it is missing"
+              ? "it is missing when read back"
               : Printable.line(
                   left.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", ")));
       throw new ExplainedException(
-          "Vault accepted the write, but the item still differs from the snapshot: " + rest);
+          "Vault accepted the write, but the item still differs from the snapshot: " + rest + ". Check whether another client is changing the item, then run the command again.");
     }
     recovered.add(path);
     // An item with a new ID now looks as if somebody had created it again.

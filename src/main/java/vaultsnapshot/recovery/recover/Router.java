@@ -121,7 +121,7 @@ final class Router {
       return Optional.of(Problem.IS_NAMESPACE.note());
     }
     if (!wanted.target().startsWith(prefix)) {
-      throw new InvalidInputException("--to must be in the same namespace");
+      throw new InvalidInputException("--to must be in the same namespace as the path that you are recovering");
     }
     for (Map.Entry<String, Note> impossible : IMPOSSIBLE.entrySet()) {
       if (wanted.asFolder().path().startsWith(prefix + impossible.getKey())) {
@@ -166,7 +166,7 @@ final class Router {
     requireOldPath(wanted);
     if (engine.mount().isPermanent()) {
       throw new ExplainedException(
-          "Only 'restore' can replace all of %s, because it is a built-in mount. To recover its items, omit --whole."
+          "--whole doesn't work for %s, because it is a built-in mount. To recover its items, omit --whole. Only 'restore' can replace this mount, along with all other data in the cluster."
               .formatted(engine.mount().path()));
     }
     if (request.selection().excludes(engine.fullPath())) {

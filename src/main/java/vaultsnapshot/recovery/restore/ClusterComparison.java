@@ -111,13 +111,12 @@ public record ClusterComparison(
     }
     if (newCluster && changesProduct() && !target.openBao()) {
       throw target.notNew(
-          "runs Vault, which would start without the OpenBao snapshot's secrets engines."
+          "runs Vault, but the snapshot comes from OpenBao. Without conversion, Vault wouldn't load the snapshot's secrets engines."
               + " To convert the data, use --move instead of --new-cluster");
     }
     if (!newCluster && changesProduct() && !target.plugins().isKnown()) {
       throw new ExplainedException(
-          "Vault and OpenBao have different plugins, and your token lacks permission to"
-              + " read this cluster's plugin catalog. The cluster was not changed. Add this to"
+          "Your token lacks permission to read this cluster's plugin catalog. A restore between Vault and OpenBao needs the catalog to check which mounts this cluster can run. The cluster was not changed. Add this to"
               + " the token's policy: "
               + PluginCatalog.POLICY);
     }

@@ -35,7 +35,7 @@ public record InstalledServer(Path program, ServerVersion version) {
       throws IOException, InterruptedException {
     if (snapshot.isEnterprise()) {
       throw new ExplainedException(
-          "The snapshot comes from %s. Only Vault Enterprise can open its snapshots."
+          "The snapshot comes from %s. This command can't open it, because that requires a licensed Vault Enterprise server."
               .formatted(snapshot));
     }
     List<InstalledServer> all = findAll(path);

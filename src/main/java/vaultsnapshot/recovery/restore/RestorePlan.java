@@ -94,7 +94,7 @@ public record RestorePlan(
         .filter(all -> !all.isEmpty())
         .map(all ->
             AuditDevices.NEEDED
-                + " (assuming that the snapshot has the same audit devices as the cluster has now): "
+                + ". These are the cluster's current devices, and the snapshot's may differ: "
                 + all.keySet().stream()
                     .map(path -> AuditDevices.describe(Json.objectOrEmpty(all, path)))
                     .collect(Collectors.joining(", ")));

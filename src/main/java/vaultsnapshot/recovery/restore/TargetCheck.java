@@ -64,8 +64,7 @@ public final class TargetCheck {
         && !target.standbys().isEmpty()
         && cluster.vault().alternatesWithStandbys(cluster.node())) {
       throw new ExplainedException(
-          ("%s also routes requests to standbys, and a standby that receives a snapshot"
-                  + " seals itself. The cluster was not changed. %s. Or set VAULT_ADDR to the active"
+          ("Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself. The cluster was not changed. %s. Or set VAULT_ADDR to the active"
                   + " node's own address.")
               .formatted(cluster.node().address(), VaultErrorHints.BALANCER));
     }
@@ -158,7 +157,7 @@ public final class TargetCheck {
     // A new cluster can get another key afterwards.
     if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
       throw new ExplainedException(
-          "The cluster's seal doesn't decrypt the snapshot's root key, so the cluster would stay sealed after a restart. The cluster was not changed. "
+          "The cluster's seal doesn't decrypt the snapshot's root key, so after this restore, the cluster would stay sealed at its next restart. The cluster was not changed. Cause: "
               + refusal.get());
     }
     return Optional.of(new TargetWarning.OldKeyVersion(old.keyId(), refusal.get()));

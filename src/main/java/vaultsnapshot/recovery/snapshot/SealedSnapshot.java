@@ -39,7 +39,7 @@ public final class SealedSnapshot {
   public static final String NON_VOTERS = "autopilot/non-voters";
 
   public static final String OTHER_CLUSTER =
-      "The cluster's keys don't decrypt this snapshot. The snapshot comes from another cluster, or from a period that an earlier restore rolled back. Use another snapshot, or restore this one in full with 'vault-snapshot restore'.";
+      "The cluster's keys don't decrypt this snapshot. The snapshot comes from another cluster, or this cluster has since been restored to a point before the snapshot was taken. Use another snapshot, or restore this one in full with 'vault-snapshot restore'.";
 
   /**
    * These open the other entries, or describe the cluster. The list of locked users in {@code
@@ -230,7 +230,7 @@ public final class SealedSnapshot {
     SealedMessage message = rootKeyMessage();
     if (message.isFromEnterprise() || !Keyring.isEncrypted(entry(Keyring.ENTRY))) {
       throw new ExplainedException(
-          "This snapshot comes from Vault Enterprise, whose snapshots can't be read.");
+          "This snapshot comes from Vault Enterprise, whose snapshots the CLI can't decrypt. Use a Vault Enterprise server to read its data.");
     }
     byte[] key = message.unwrapKey(sealKey);
     Optional<byte[]> decrypted = sealKey.decrypt(message, key);
@@ -331,8 +331,7 @@ public final class SealedSnapshot {
   private SealConfig sealConfig() throws IOException {
     if (!entries.containsKey(SEAL_CONFIG)) {
       throw new ExplainedException(
-          ("The snapshot has no entry %s, so it can't be read. If it comes from a newer"
-                  + " server that stores its seal configuration elsewhere, use a newer release of"
+          ("The CLI can't tell how to decrypt the snapshot, because the seal configuration (%s) is missing from it. A newer Vault or OpenBao may use a different format. If the snapshot comes from one, use a newer release of"
                   + " vault-snapshot (docs/reference/versions.md).")
               .formatted(SEAL_CONFIG));
     }

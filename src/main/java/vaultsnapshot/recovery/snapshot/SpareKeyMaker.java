@@ -45,7 +45,7 @@ public final class SpareKeyMaker implements AutoCloseable {
     Seal seal = snapshot.seals().getFirst();
     if (!snapshot.isAuthentic() || !seal.hasKeyOf(Seal.of(seal.type(), storedRecoveryKey))) {
       throw new ExplainedException(
-          "The snapshot is sealed with two KMS keys, so no spare key can be created from it."
+          "No spare key can be created, because the snapshot is sealed with two KMS keys instead of one."
               + " If you changed the cluster's KMS key, restart its nodes, take a backup, and"
               + " try again. Otherwise, the snapshot has been tampered with.");
     }

@@ -106,8 +106,8 @@ public final class SpareKeys {
           + " are correct, the spare key has been modified.";
     }
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
-        ? "These recovery keys are from before or after a rekey, and don't decrypt this snapshot. Enter the recovery keys that were valid at %s."
-        : "These recovery keys are correct, but their spare key holds a different root key than the snapshot uses. If KMS still works, run 'vault-snapshot spare-key' to create a new spare key. Otherwise, use a snapshot from around the time a spare key was created: %s.";
+        ? "These recovery keys belong to the cluster, but don't decrypt this snapshot, because the cluster was rekeyed. Enter the recovery keys that were valid at %s."
+        : "These recovery keys are correct, but the spare key that they unlock can't decrypt this snapshot: the cluster had a different root key when that spare key was created. If KMS still works, run 'vault-snapshot spare-key' to create a new spare key. Otherwise, use a snapshot from around the time a spare key was created: %s.";
   }
 
   private boolean hasRootKeyOfSnapshot(SpareKey spare) {

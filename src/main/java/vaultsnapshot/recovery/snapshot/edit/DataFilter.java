@@ -113,8 +113,7 @@ record DataFilter(
             && mount.hasUserData()
             && !mount.isSelfContained()) {
           report.addTask(
-              "Requests to these secrets engines will modify the source cluster's external"
-                  + " systems until you change their connection settings",
+              "Change the connection settings of these secrets engines before you use them, or they will modify the source cluster's external systems, such as its databases",
               namespace + mount.path());
         }
         if (mount.hasUserData() && !mount.isBuiltIn()) {
@@ -127,7 +126,7 @@ record DataFilter(
       changes.remove(folder + "sys/" + LEASES + mount.path());
       if (mount.hasUserData()) {
         report.addLeftOut(
-            purpose == Purpose.ISOLATED ? CONNECTING : "This cluster has no plugin for", name);
+            purpose == Purpose.ISOLATED ? CONNECTING : "Mounts that this cluster has no plugin for", name);
       }
     }
     mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));

@@ -110,7 +110,7 @@ public final class Declarations {
         changes.remove(plugin.registration());
         report.addLeftOut(
             plugins.contains(plugin)
-                ? "Plugin registrations that this cluster's configuration file replaces"
+                ? "Plugin registrations that this cluster's configuration file already declares"
                 : "Plugins declared in the source cluster's configuration file",
             plugin.title());
       }

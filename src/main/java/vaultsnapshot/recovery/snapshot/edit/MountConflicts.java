@@ -77,7 +77,7 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
             ? ""
             : " -namespace=" + Printable.shellWord(engine.namespace());
     return """
-    %s is already mounted and contains data. If you have just recovered it, omit --whole to recover the remaining items. Otherwise, move the mount (keeps its data) or disable it (deletes its data). Both revoke its %s (%d):
+    %s is already mounted and contains data. If you have just recovered it, omit --whole to recover the remaining items. To replace it with the snapshot's mount, first move it (keeps its data) or disable it (deletes its data). Either command revokes its %s (currently %d):
       %s move%s %s %s
       %s disable%s %s\
     """
@@ -95,7 +95,7 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
   }
 
   private static String beside(String other, String path) {
-    return ("Vault now has %s, which conflicts with the path %s. Move the new mount first, for"
+    return ("Vault now has %1$s, which overlaps the path of the mount to recover, %2$s. Move %1$s to another path first, for"
             + " example with 'vault secrets move'.")
         .formatted(Printable.line(other), Printable.line(path));
   }

@@ -200,8 +200,8 @@ final class ProductConversion {
     JsonObject policy = entry.json();
     for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
       report.addRefusedPolicy(
-          "Rewrite these policies without '%s', or %s will reject tokens that use these policies. To read the policies, run 'vault-snapshot open' with the product that took the snapshot"
-              .formatted(word, target),
+          "Rewrite these policies without '%s', or %s will reject tokens that use these policies. To read them, run 'vault-snapshot open' with %s on your PATH. Policies"
+              .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }
     // Vault always fills a template with a value that has a slash. OpenBao needs a setting for it.
@@ -209,7 +209,7 @@ final class ProductConversion {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
       report.addConverted(
-          "These templated policies get %s, so that OpenBao accepts a slash in a template value, as Vault does"
+          "So that identity template values can still contain '/', as in Vault, the CLI turns on OpenBao's %s for these policies"
               .formatted(ALLOWS_SLASHES),
           entry.pathIn("policies/acl/"));
     }

@@ -63,7 +63,7 @@ public final class PkiItems implements ApiItems {
     String typed = source.typedNames().getFirst();
     if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
       throw new ExplainedException(
-          "An issuer or key can't be renamed during recovery. The --to path can have another mount, but must end with the same issuer/NAME or key/NAME.");
+          "An issuer or key can't be renamed during recovery. In --to, change only the mount, and keep the same issuer/NAME or key/NAME at the end.");
     }
     return new PkiItems(
         source.home().entries(source.engine.mount(), RECORDS),

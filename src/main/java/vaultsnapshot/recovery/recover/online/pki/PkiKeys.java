@@ -92,7 +92,7 @@ final class PkiKeys {
           && !other.equals(liveId)
           && Json.text(key, "key_name").equals(Optional.of(name))) {
         throw new ExplainedException(
-            "The key was recovered with the ID %s, but unnamed, because another key now has its name. Refer to the key by its ID, or give it an unused name."
+            "Only the key's name wasn't recovered, because another key now has that name. The key itself was recovered with the ID %s. Refer to the key by its ID, or give it an unused name."
                 .formatted(liveId));
       }
     }
