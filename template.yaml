@@ -934,7 +934,7 @@ Resources:
     Condition: WatchesRestoreTests
     Properties:
       AlarmDescription: !Sub >-
-        The last restore test of ${ClusterName} failed. Read the output of its job, fix the cause, and run it again.
+        The last restore test of ${ClusterName} failed. Read the output of the test job, fix the cause, and rerun it.
       AlarmActions: [!If [CreatesTopic, !Ref AlarmTopic, !Ref AlarmTopicArn]]
       Namespace: VaultSnapshot
       MetricName: RestoreTestFailed

@@ -82,7 +82,8 @@ record SnapshotRole(VaultSession admin, String name) {
     } else if (!differences(role.get()).isEmpty()) {
       throw conflict(
           "The AppRole '" + name + "'",
-          "has different values than setup needs for " + String.join(", ", differences(role.get())));
+          "has different values than setup needs for "
+              + String.join(", ", differences(role.get())));
     }
     return missing;
   }

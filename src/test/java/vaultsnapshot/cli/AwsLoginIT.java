@@ -227,8 +227,8 @@ final class AwsLoginIT {
       value = {
         "AWS_PROFILE=sso | list | profile 'sso' failed to provide | run: aws sso login --profile sso",
         "'' | status --profile role-after-sso | profile 'role-after-sso' failed to provide | run: aws sso login --profile sso",
-        "AWS_PROFILE=process | status | The vault is locked | credential_process tool of the profile 'process'",
-        "'' | list --profile process | The vault is locked | credential_process tool of the profile 'process'",
+        "AWS_PROFILE=process | status | The vault is locked | profile 'process' gets its credentials from an external tool",
+        "'' | list --profile process | The vault is locked | profile 'process' gets its credentials from an external tool",
         "'' | list --profile only-region | has no credentials | aws configure --profile only-region"
       })
   void failedLoginIsNamedAndNothingElseIsTried(

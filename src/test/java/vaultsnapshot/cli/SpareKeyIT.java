@@ -122,7 +122,7 @@ final class SpareKeyIT {
     vault.backUp("d");
     assertThat(auditOfSpareKeys()).singleElement().asString().contains("root key or KMS key");
     assertThat(rehearse(recoveryKeys).err())
-        .contains("their spare key holds a different root key", "If KMS still works, run");
+        .contains("had a different root key", "If KMS still works, run");
 
     succeed(cli.answer(newRecoveryKeys, "spare-key"));
     assertThat(rehearse(recoveryKeys).err())

@@ -120,7 +120,8 @@ final class AlarmDeliveryIT {
             "{\"actionState\": \"Failed\", \"error\": \"not authorized\"}");
     answerForTooOldAlarm(
         "DescribeAlarmHistory", CloudWatchAnswer.of(Map.of("AlarmHistoryItems", List.of(refused))));
-    String message = "couldn't send the alarm TooOld at 2026-12-01T10:00:00Z: 'not authorized'";
+    String message =
+        "couldn't send the notification for the alarm TooOld at 2026-12-01T10:00:00Z: 'not authorized'";
     assertThat(run("check", 1)).containsOnlyOnce(message);
     assertThat(run("status", 1)).contains(message);
   }

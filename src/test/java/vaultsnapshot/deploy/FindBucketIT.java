@@ -71,7 +71,8 @@ final class FindBucketIT {
   void unknownClusterIsRefusedWithThoseThatExist() throws IOException {
     configure(FIRST.name);
 
-    assertThat(cli.run("list --cluster other").err()).contains("backs up other", SECOND.name);
+    assertThat(cli.run("list --cluster other").err())
+        .contains("backs up the cluster 'other'", SECOND.name);
   }
 
   @Test

@@ -140,7 +140,7 @@ final class StatusIT {
         assertThat(output(status, 1))
             .contains("The backup audit found a problem: bucket: ", "  ok  ")
             .doesNotContain("unknown");
-        assertThat(status.err()).containsOnlyOnce("Problems stay listed until");
+        assertThat(status.err()).containsOnlyOnce("stay listed until");
         assertThat(reader.run("status --since 2d").out()).contains("backups");
         assertThat(reader.guard.refused()).isEmpty();
         assertThat(reader.guard.used()).isEqualTo(policies.allowedActions());

@@ -16,9 +16,9 @@ final class BackupStackTest {
     "ROLLBACK_FAILED, aws cloudformation delete-stack",
     "ROLLBACK_IN_PROGRESS, Wait until",
     "CREATE_IN_PROGRESS, Wait until",
-    "DELETE_FAILED, Delete it again",
-    "REVIEW_IN_PROGRESS, Deploy it again",
-    "CREATE_FAILED, Deploy it again"
+    "DELETE_FAILED, Delete the stack again",
+    "REVIEW_IN_PROGRESS, Deploy the stack again",
+    "CREATE_FAILED, Deploy the stack again"
   })
   void stackWithoutFunctionGetsAdviceThatCloudFormationAccepts(String state, String advice) {
     AwsAccount account = new AwsAccount("eu-west-1", Optional.empty());

@@ -96,7 +96,9 @@ public final class SpareKeyCommand implements Callable<Integer> {
           "--spare-key",
           "the file exists. Older snapshots may need the spare key in it, so choose a new name");
     } else if (!Files.isWritable(file.get().toAbsolutePath().resolveSibling("."))) {
-      throw new InvalidInputException("--spare-key", "the file's directory doesn't exist or is read-only. Choose a path in a writable directory");
+      throw new InvalidInputException(
+          "--spare-key",
+          "the file's directory doesn't exist or is read-only. Choose a path in a writable directory");
     }
   }
 

@@ -167,8 +167,8 @@ public record KvCommand(CommandContext context) {
       String prefix = opened.namespacePrefix(context.namespace(), path);
       if (path.equals(prefix)) {
         throw new ExplainedException(
-            "%s is a namespace. To list its secrets, run: vault-snapshot kv list %s"
-                .formatted(Printable.line(path), Printable.shellWord(path)));
+            "%s is a namespace. To list its secrets, use 'kv list' instead of 'kv get'."
+                .formatted(Printable.line(path)));
       }
       KvSecret secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
       if (secret.isDeleted()) {

@@ -41,7 +41,8 @@ final class NoticeTexts {
           recoveredWithout(
               "its CRL, so revoked certificates become valid again. Issued certificates, issuer IDs, and ACME and tidy settings are missing too",
               note);
-      case WITHOUT_WRAPPING_KEY -> recoveredWithout("its wrapping key for key imports (BYOK)", note);
+      case WITHOUT_WRAPPING_KEY ->
+          recoveredWithout("its wrapping key for key imports (BYOK)", note);
       case WHOLE_MOUNTS ->
           "Entire mounts are recovered as the snapshot has them, without leases, tokens or later key versions. Users, secret IDs and certificates that were revoked after the snapshot become valid again.";
       case DATABASE_PASSWORDS ->

@@ -11,7 +11,7 @@ final class OmissionTexts {
       case ADDED -> "created after the first snapshot";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          "not compared with the snapshot, because recovering it needs downtime; to include it, pass its exact path or add --exact";
+          "not compared with the snapshot, because recovering it needs downtime; to include it, pass its exact path (for item types that the CLI recognizes, --exact also works)";
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(note.values());

@@ -34,7 +34,8 @@ final class ProblemTexts {
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
               .formatted(note.ownPath(), note.count(0, "secret"));
       case IS_NAMESPACE -> "This is a namespace. Specify the mounts or items in it.";
-      case NAMESPACE_UNAVAILABLE -> "This path's namespace doesn't exist, or your token can't use it. Check the namespace and your token's policies.";
+      case NAMESPACE_UNAVAILABLE ->
+          "This path's namespace doesn't exist, or your token can't use it. Check the namespace and your token's policies.";
       case OUTSIDE_MOUNTS ->
           "This storage entry belongs to no mount, so only 'restore' can recover it.";
       case NO_SINGLE_ITEMS ->

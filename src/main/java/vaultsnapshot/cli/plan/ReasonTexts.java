@@ -83,7 +83,8 @@ final class ReasonTexts {
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);
       case LINK_LEFT_OUT ->
-          "its link to %s isn't recovered, because that item no longer exists or is excluded".formatted(note.paths());
+          "its link to %s isn't recovered, because that item no longer exists or is excluded"
+              .formatted(note.paths());
       case LINKED_TO_COPY ->
           "the membership goes to the recreated %s, whose settings and aliases match the deleted original's; if that is a different user or group, exclude its path"
               .formatted(note.paths());
@@ -113,8 +114,7 @@ final class ReasonTexts {
                 : "";
         String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
-        accepts.add(
-            "To %s, %sadd: --exclude %s".formatted(goal, when, note.suggest().path(path)));
+        accepts.add("To %s, %sadd: --exclude %s".formatted(goal, when, note.suggest().path(path)));
       }
     }
     return Stream.concat(reverts.stream(), accepts.stream()).toList();
@@ -152,7 +152,8 @@ final class ReasonTexts {
       case ALIAS_TAKEN ->
           "To revert it anyway, delete the conflicting alias, and run:" + suggest.undoUpToNow(only);
       case CYCLE ->
-          "To revert it anyway, remove the subgroup membership that causes the cycle, and run:" + suggest.undoUpToNow(only);
+          "To revert it anyway, remove the subgroup membership that causes the cycle, and run:"
+              + suggest.undoUpToNow(only);
       case ENGINE_ELSEWHERE ->
           "To revert it anyway, move the mount back to its original path, and run:"
               + suggest.undoUpToNow(only);

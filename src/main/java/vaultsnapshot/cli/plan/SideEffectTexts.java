@@ -57,7 +57,8 @@ final class SideEffectTexts {
           "deletes %s, whose tokens stop working; Vault auto-created that entity for this entity's alias"
               .formatted(note.values());
       case DELETES_ENTITY -> "deletes the current entity with this name, whose tokens stop working";
-      case DELETES_GROUP -> "deletes the current group with this name, whose members lose that group's policies";
+      case DELETES_GROUP ->
+          "deletes the current group with this name, whose members lose that group's policies";
 
       case JOINS_GROUPS -> "rejoins groups: " + note.values();
       case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();

@@ -12,8 +12,7 @@ final class ActivityTexts {
 
   /** Says why an attempt has failed. */
   static String disturbance(Activity activity) {
-    return "Pausing client requests didn't stop all activity in Vault:"
-        + list(activity);
+    return "Pausing client requests didn't stop all activity in Vault:" + list(activity);
   }
 
   /** Says what the restore has taken back. */

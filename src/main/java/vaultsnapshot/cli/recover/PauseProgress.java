@@ -29,7 +29,9 @@ public final class PauseProgress implements PauseListener {
     return switch (stage) {
       // "Restoring" would sound as if all data went back.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
-      case REPEATING -> "Starting over with a fresh snapshot of the running cluster, so that these writes aren't lost.";
+      case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
+      case REPEATING ->
+          "Starting over with a fresh snapshot of the running cluster, so that these writes aren't lost.";
       default -> StageTexts.stage(stage);
     };
   }

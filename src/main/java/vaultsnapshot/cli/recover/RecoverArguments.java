@@ -23,7 +23,8 @@ record RecoverArguments(
 
   RecoverArguments {
     if (paths.isEmpty()) {
-      throw new IllegalArgumentException("A recovery request must have at least one path to recover");
+      throw new IllegalArgumentException(
+          "A recovery request must have at least one path to recover");
     }
   }
 

@@ -34,7 +34,10 @@ final class ScheduleTexts {
     }
     if (schedule.isBusy() && !schedule.canCount()) {
       lines.add(
-          "Warning: Tokens or leases expire soon. If one expires during the downtime, the CLI may have to start over, which extends the downtime. "
+          "Warning: Tokens or leases expire soon. If one expires during the downtime, "
+              + (schedule.attempts() == 1
+                  ? "the CLI may report it as a lost write. "
+                  : "the CLI may have to start over, which extends the downtime. ")
               + why(schedule));
     }
     if (schedule.meetsRotation()) {
@@ -58,7 +61,8 @@ final class ScheduleTexts {
         + byRole.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
             .limit(NAMED)
-            .map(role -> "\n  %d issued by %s".formatted(role.getValue(), Printable.line(role.getKey())))
+            .map(role ->
+                "\n  %d issued by %s".formatted(role.getValue(), Printable.line(role.getKey())))
             .collect(Collectors.joining())
         + (byRole.size() > NAMED ? "\n  and more, issued by other roles" : "");
   }
@@ -70,7 +74,7 @@ final class ScheduleTexts {
             .map(problem ->
                 switch (problem) {
                   case UNREADABLE ->
-                      "it can't read the active node's sys/metrics. Give your token the capability 'read' on that path, and use a listener that serves it. If the node has only just become active, retry in 30 seconds.";
+                      "it can't read the active node's sys/metrics. Give your token the capability 'read' on that path, and check that no proxy or listener setting blocks the path. If the node has only just become active, retry in 30 seconds.";
                   case NO_PROBE ->
                       "it can't make the test write that checks the counters in sys/metrics. Give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot.";
                   case INCOMPLETE ->

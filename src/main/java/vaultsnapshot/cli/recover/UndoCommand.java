@@ -100,7 +100,8 @@ public final class UndoCommand implements Callable<Integer> {
       names = "--old-credentials",
       paramLabel = "PATH",
       converter = SecretPath.class,
-      description = "Also replace this item's current passwords and keys with the old ones. Repeatable.")
+      description =
+          "Also replace this item's current passwords and keys with the old ones. Repeatable.")
   private List<String> oldCredentials = List.of();
 
   @Option(

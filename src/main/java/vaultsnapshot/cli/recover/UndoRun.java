@@ -202,7 +202,10 @@ final class UndoRun implements PreparedRun {
     writeThroughApi()
         .forEach((path, error) ->
             failures.add(new Skip(path, Skip.Category.FAILED, Problem.ERROR.note(error))));
-    inputs.access().context().print("Comparing the cluster with the FROM snapshot to verify the result.");
+    inputs
+        .access()
+        .context()
+        .print("Comparing the cluster with the FROM snapshot to verify the result.");
     try (PresentClusterReader afterwards = new PresentClusterReader(inputs.access())) {
       Verdict verdict = Verdict.of(inputs.accident(), choice, afterwards.readWithAnyToken());
       differing = Optional.of(pathsOf(verdict.since()));

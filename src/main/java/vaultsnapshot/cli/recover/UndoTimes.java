@@ -70,7 +70,8 @@ record UndoTimes(
     UncoveredTime end = uncovered.orElseThrow();
     String asked =
         TimeConverter.timeOfDay(typedFrom)
-            .map(start -> "You asked to revert changes from %s to %s.".formatted(start, end.asked()))
+            .map(
+                start -> "You asked to revert changes from %s to %s.".formatted(start, end.asked()))
             .orElse("You asked to revert changes up to %s.".formatted(end.asked()));
     return end.next()
         .map(next ->
@@ -85,7 +86,8 @@ record UndoTimes(
   String commands() {
     UncoveredTime end = uncovered.orElseThrow();
     String later =
-        "To revert all of those changes, run:\n  " + commandEndingAt(end.next().map(UncoveredTime.Next::key));
+        "To revert all of those changes, run:\n  "
+            + commandEndingAt(end.next().map(UncoveredTime.Next::key));
     return selectsOneSnapshot()
         ? later
         : "%s\nIf the incident was over by %s, run:\n  %s"

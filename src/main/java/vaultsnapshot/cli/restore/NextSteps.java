@@ -83,17 +83,19 @@ final class NextSteps {
     boolean newCluster = comparison.newCluster() && !plan.isRewritten();
     String outcome =
         newCluster && result.sealed()
-            ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n" + report
+            ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n"
+                + report
             : headline(result, report) + report + checks(result, folding) + pause(plan, result);
     outcome += RestoreTexts.reminders(plan);
     List<String> steps = new ArrayList<>();
     if (newCluster) {
       steps.addAll(completeNewCluster(comparison, plan.nodes().getLast()));
     } else {
-      if (result.nodesToRestart().isEmpty()) {
-        outcome += "No node needs a restart.\n";
-      } else {
+      if (!result.nodesToRestart().isEmpty()) {
         steps.add(restarts(comparison, result.nodesToRestart()));
+      } else if (result.mounts().silent().isEmpty()) {
+        // Repairing a mount that doesn't respond can take a restart.
+        outcome += "No node needs a restart.\n";
       }
       steps.add(checkCluster(plan));
       steps.add(RestoreTexts.sealable(plan));
@@ -152,7 +154,8 @@ final class NextSteps {
             + " later revoked or deleted.";
     return kept.isEmpty()
         ? "Log in with a token or user that existed when the snapshot was taken. " + old
-        : "The cluster's own %s from before the restore still work. %s".formatted(String.join(" and ", kept), old);
+        : "The cluster's own %s from before the restore still work. %s"
+            .formatted(String.join(" and ", kept), old);
   }
 
   private static String checks(RestoreResult result, Folding folding) {

@@ -95,7 +95,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--move",
-      description = "Take over the source cluster's leases and static roles. Use this if it is no longer running.")
+      description =
+          "Take over the source cluster's leases and static roles. Use this if it is no longer running.")
   private boolean move;
 
   @Option(
@@ -141,7 +142,8 @@ public final class RestoreCommand implements Callable<Integer> {
     formerOptions.refuseSecretFile();
     String argument = chosen.required();
     if (copy && move) {
-      throw HostConfirmation.refused("--copy and --move can't be used together. Use --copy if the snapshot's source cluster is still running, or --move if it isn't");
+      throw HostConfirmation.refused(
+          "--copy and --move can't be used together. Use --copy if the snapshot's source cluster is still running, or --move if it isn't");
     }
     try (SnapshotUnsealer unsealer = spareKey.unsealer(context);
         VaultClient vault = connect(argument);

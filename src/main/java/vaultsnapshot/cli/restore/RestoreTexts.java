@@ -232,7 +232,11 @@ public final class RestoreTexts {
     }
     List<String> logins = access.logins().get();
     if (logins.isEmpty()) {
-      return ends + " The snapshot has no auth method and no root token." + (access.keepsRootTokens() ? " To log in afterwards, use one of this cluster's root tokens." : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
+      return ends
+          + " The snapshot has no auth method and no root token."
+          + (access.keepsRootTokens()
+              ? " To log in afterwards, use one of this cluster's root tokens."
+              : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
     }
     return ends
         + (access.keepsRootTokens()

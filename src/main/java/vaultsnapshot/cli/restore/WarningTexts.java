@@ -62,8 +62,7 @@ public final class WarningTexts {
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());
       case TargetWarning.OldKeyVersion old ->
-          "Make sure that this key version is enabled before you confirm. The CLI couldn't"
-              + " check that for you: "
+          "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
               + Printable.line(old.reason());
       case TargetWarning.OtherNonVoters _ ->
           "If a node joined as a non-voter after the snapshot was taken, the restore makes it"

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import vaultsnapshot.cli.terminal.CommandContext;
+import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
@@ -57,8 +58,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
         context.err().print("Enter " + next(keys) + " (hidden): ");
         context.err().flush();
       }
-      String rejected = unreadable.isEmpty() ? "" : ", but the " + unreadable;
-      byte[] text = readLine(next(keys) + rejected + tried + ". Pass one key per line", maySkip);
+      byte[] text = readLine(next(keys), unreadable + tried, maySkip);
       if (terminal) {
         context.err().println();
       }
@@ -70,7 +70,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
       if (problem.isPresent()) {
         if (!blank) {
           unreadable =
-              "key on line %d wasn't accepted. %s"
+              "The key on line %d wasn't accepted. %s. "
                   .formatted(line, withoutPeriod(problem.get()));
         }
         if (terminal) {
@@ -87,26 +87,25 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
                     ? "The recovery keys entered so far don't decrypt the snapshot. Enter another one: at least one spare key was created with a higher recovery key threshold."
                     : message);
           } else if (keys.mayNeedMore()) {
-            tried = ". " + withoutPeriod(message);
+            tried = withoutPeriod(message) + ". ";
           } else {
             throw new ExplainedException(
-                withoutPeriod(message) + (unreadable.isEmpty() ? "" : ". The " + unreadable) + ".",
-                wrong);
+                (withoutPeriod(message) + ". " + unreadable).strip(), wrong);
           }
         }
       }
     }
   }
 
-  private byte[] readLine(String expected, boolean mayEnd)
+  private byte[] readLine(String expected, String earlierProblems, boolean mayEnd)
       throws IOException, InterruptedException {
     try {
-      return StandardInput.readText(context.in(), expected);
+      return StandardInput.readText(context.in(), expected + ". Pass one key per line");
     } catch (ExplainedException ended) {
       if (mayEnd) {
         return new byte[0];
       }
-      throw ended;
+      throw ended instanceof InputEndedException end ? end.after(earlierProblems) : ended;
     }
   }
 

@@ -22,7 +22,8 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
  * @param given the one of {@code --spare-key}, which replaces those in the bucket
  */
 record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implements SpareKeySource {
-  private static final String ADVICE = "If you saved a file with 'vault-snapshot spare-key', add --spare-key FILE to decrypt with recovery keys instead of KMS.";
+  private static final String ADVICE =
+      "If you saved a file with 'vault-snapshot spare-key', add --spare-key FILE to decrypt with recovery keys instead of KMS.";
 
   /** Reads the file at once, so that a mistake shows before any download. */
   static SpareKeySearch of(CommandContext context, Optional<Path> file)

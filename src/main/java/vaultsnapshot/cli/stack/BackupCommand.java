@@ -73,7 +73,7 @@ public final class BackupCommand implements Callable<Integer> {
       }
     } catch (ExplainedException failure) {
       context.note(
-          "Warning: The backup is stored, but the new stack's first check of its snapshots didn't finish, so alarms may keep firing until the daily backup audit runs. "
+          "Warning: The backup is stored, but the new stack's first check of its snapshots didn't finish, so alarms may keep firing until a backup audit succeeds. Cause: "
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -7,4 +7,13 @@ public final class InputEndedException extends ExplainedException {
   InputEndedException(String expected, Throwable cause) {
     super("Standard input ended. Expected " + expected + ".", cause);
   }
+
+  private InputEndedException(InputEndedException end, String problems) {
+    super(problems + end.getMessage(), end);
+  }
+
+  /** Leads with the problems of earlier lines, which are the reason why more input was needed. */
+  public InputEndedException after(String problems) {
+    return new InputEndedException(this, problems);
+  }
 }

@@ -171,7 +171,8 @@ public final class ArchiveReader implements ArchiveContent {
         return length;
       }
     }
-    throw new DamagedArchiveException("its Vault data (state.bin) has a truncated or corrupt entry");
+    throw new DamagedArchiveException(
+        "its Vault data (state.bin) has a truncated or corrupt entry");
   }
 
   @Override

@@ -23,7 +23,8 @@ final class GzipHeader {
     skipMagicNumber(bytes);
     int method = bytes.readRequired();
     if (method != DEFLATE) {
-      throw new DamagedArchiveException("its gzip header is corrupt (unknown compression method " + method + ")");
+      throw new DamagedArchiveException(
+          "its gzip header is corrupt (unknown compression method " + method + ")");
     }
     int flags = bytes.readRequired();
     skipBytes(bytes, IGNORED_BYTES);
@@ -66,7 +67,9 @@ final class GzipHeader {
     for (int length = 0; bytes.readRequired() != 0; length++) {
       if (length == MAX_TEXT_BYTES) {
         throw new DamagedArchiveException(
-            "Vault can't read its gzip header (the name or comment is longer than " + MAX_TEXT_BYTES + " bytes)");
+            "Vault can't read its gzip header (the name or comment is longer than "
+                + MAX_TEXT_BYTES
+                + " bytes)");
       }
     }
   }

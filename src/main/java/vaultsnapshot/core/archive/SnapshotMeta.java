@@ -32,7 +32,9 @@ public record SnapshotMeta(
     return new SnapshotMeta(
         number(json, "Version"),
         Json.line(json, "ID")
-            .orElseThrow(() -> new DamagedArchiveException("its metadata is invalid (ID in meta.json isn't a string)")),
+            .orElseThrow(() ->
+                new DamagedArchiveException(
+                    "its metadata is invalid (ID in meta.json isn't a string)")),
         number(json, "Index"),
         number(json, "Term"),
         number(json, "Size"),
@@ -48,7 +50,8 @@ public record SnapshotMeta(
   private static long number(JsonObject json, String name) throws DamagedArchiveException {
     return Json.wholeNumber(json, name)
         .filter(number -> number >= 1)
-        .orElseThrow(
-            () -> new DamagedArchiveException("its metadata is invalid (" + name + " in meta.json isn't a positive integer)"));
+        .orElseThrow(() ->
+            new DamagedArchiveException(
+                "its metadata is invalid (" + name + " in meta.json isn't a positive integer)"));
   }
 }

@@ -39,7 +39,9 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
     }
     if (!text(block, 257, 5).equals("ustar")) {
       throw new DamagedArchiveException(
-          "its tar archive is corrupt or in an unsupported format (no ustar header before " + part + ")");
+          "its tar archive is corrupt or in an unsupported format (no ustar header before "
+              + part
+              + ")");
     }
     String folder = text(block, 345, 155);
     String name = text(block, 0, 100);

@@ -107,7 +107,9 @@ final class TarReader {
     } while (!content.atEnd() && zeros <= MAX_ZEROS_AFTER_END_BYTES);
     if (!content.atEnd()) {
       throw new DamagedArchiveException(
-          "too much padding follows the end of its tar archive (more than " + MAX_ZEROS_AFTER_END_BYTES + " zero bytes)");
+          "too much padding follows the end of its tar archive (more than "
+              + MAX_ZEROS_AFTER_END_BYTES
+              + " zero bytes)");
     }
   }
 
@@ -167,7 +169,8 @@ final class TarReader {
 
   private static long size(String digits) throws DamagedArchiveException {
     if (!digits.matches("\\d{1,18}")) {
-      throw new DamagedArchiveException("its tar archive is corrupt (a file size in a pax header isn't a number)");
+      throw new DamagedArchiveException(
+          "its tar archive is corrupt (a file size in a pax header isn't a number)");
     }
     return Long.parseLong(digits);
   }

@@ -114,7 +114,12 @@ public final class ObjectMetadata {
   public static String describeCluster(BucketObject stored) {
     return stored
         .clusterId()
-        .map(id -> "the cluster at " + text(stored, ACTIVE_NODE).orElse("an unknown address") + " (ID " + id + ")")
+        .map(id ->
+            "the cluster at "
+                + text(stored, ACTIVE_NODE).orElse("an unknown address")
+                + " (ID "
+                + id
+                + ")")
         .orElse("an unknown cluster");
   }
 

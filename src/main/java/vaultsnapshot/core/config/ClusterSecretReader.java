@@ -134,7 +134,9 @@ final class ClusterSecretReader {
   private void requireCompleteLogin(Login login, String unknownKeys) {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
     if (login instanceof Login.AppRole && !has("secret_id")) {
-      problems.add(naming.apply("secret_id"), problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
+      problems.add(
+          naming.apply("secret_id"),
+          problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
     } else if (login instanceof Login.Aws
         && Stream.of("method", "server_id", "sts_region").noneMatch(this::has)) {
       problems.add(

@@ -2,8 +2,9 @@ package vaultsnapshot.core.telemetry;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.Failures;
 
 /** Formats failures for log lines. */
@@ -21,9 +22,17 @@ final class FailureText {
    * failures in brackets.
    */
   static String chain(Throwable failure) {
-    return Failures.chain(failure).stream()
-        .map(FailureText::withSuppressed)
-        .collect(Collectors.joining("; caused by "));
+    StringJoiner text = new StringJoiner("; caused by ");
+    String outer = "";
+    for (Throwable link : Failures.chain(failure)) {
+      String message = Objects.requireNonNullElse(link.getMessage(), "");
+      // A failure often quotes its cause, and one copy of a long message is enough.
+      String description =
+          outer.contains(message) ? link.getClass().getSimpleName() : typeAndMessage(link);
+      text.add(withSuppressed(description, link));
+      outer = message;
+    }
+    return text.toString();
   }
 
   /** Returns the stack trace, shortened if it is too long for a log event. */
@@ -35,8 +44,8 @@ final class FailureText {
         : text.getBuffer().substring(0, MAX_STACK_CHARACTERS) + "... (shortened)";
   }
 
-  private static String withSuppressed(Throwable failure) {
-    StringBuilder text = new StringBuilder(typeAndMessage(failure));
+  private static String withSuppressed(String description, Throwable failure) {
+    StringBuilder text = new StringBuilder(description);
     for (Throwable suppressed : failure.getSuppressed()) {
       text.append(" (also ").append(typeAndMessage(suppressed)).append(')');
     }

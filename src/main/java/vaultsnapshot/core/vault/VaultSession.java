@@ -197,7 +197,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       return switch (token.kind()) {
         case GIVEN -> renew();
         case BATCH ->
-            new RevocationResult.NotNeeded("Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
+            new RevocationResult.NotNeeded(
+                "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
         case SERVICE, LIMITED -> revoke();
       };
     } finally {
@@ -211,7 +212,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     try {
       TokenStatus status = tokenStatus();
       if (status.isLimited() || !status.expires()) {
-        return new RevocationResult.NotNeeded("The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
+        return new RevocationResult.NotNeeded(
+            "The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
     } catch (VaultException unknown) {
       // The token's policy may allow only the renewal.

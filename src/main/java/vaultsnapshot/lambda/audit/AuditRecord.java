@@ -118,7 +118,9 @@ record AuditRecord(
       return RecordJson.read(Json.object(text).orElseThrow(), AuditRecord.class);
     } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw new InvalidInputException(
-          key, "this file, in which an earlier backup audit saved its results, is damaged: " + unreadable.getMessage());
+          key,
+          "this file, in which an earlier backup audit saved its results, is damaged: "
+              + unreadable.getMessage());
     }
   }
 }

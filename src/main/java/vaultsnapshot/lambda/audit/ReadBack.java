@@ -167,7 +167,7 @@ final class ReadBack {
     unknownContent.put(name, finding.content().orElseThrow().unknownContent());
     return version.get().replicationStatus().equals(Optional.of("FAILED"))
         ? Optional.of(
-            "S3 failed to copy the snapshot to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/setup/replica.md).")
+            "S3 failed to copy the snapshot to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).")
         : Optional.empty();
   }
 }

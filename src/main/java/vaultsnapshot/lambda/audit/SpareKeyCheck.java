@@ -71,7 +71,10 @@ final class SpareKeyCheck {
     String expected = before.map(AuditedSpareKey::sha256).orElse(sha256);
     known.put(key, new AuditedSpareKey(key, expected, Optional.empty()));
     if (!sha256.equals(expected)) {
-      problems.add(key, "The spare key was changed after it was stored, so it may no longer decrypt snapshots if Vault's auto-unseal KMS key is lost. " + bringBack(key));
+      problems.add(
+          key,
+          "The spare key was changed after it was stored, so it may no longer decrypt snapshots if Vault's auto-unseal KMS key is lost. "
+              + bringBack(key));
       return;
     }
     try {
@@ -90,7 +93,7 @@ final class SpareKeyCheck {
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
           key,
-          "S3 failed to copy the spare key to the replica bucket and won't try again. Fix the cause, then copy it with S3 Batch Replication (docs/setup/replica.md).");
+          "S3 failed to copy the spare key to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).");
     }
   }
 

@@ -115,7 +115,10 @@ final class Members {
               "an incomplete or modified snapshot: state.bin is there, but another file is missing or a checksum doesn't match",
               Kind.UNUSABLE,
               Format.FOUR_FILES)
-          : Diagnosis.withoutCommand("nothing that looks like a snapshot", Kind.OTHER, "Check that this is the right file.");
+          : Diagnosis.withoutCommand(
+              "nothing that looks like a snapshot",
+              Kind.OTHER,
+              "Check that this is the right file.");
     }
     // Only a verified snapshot is known to be what the user wants. An xz file can be a log.
     boolean hasOthers = candidates > 1 || hashes.containsKey("state.bin");

@@ -75,7 +75,10 @@ public final class ProductOptions {
               POLICY,
               "checking each element of a list against denied_parameters",
               policy(PolicyText::deniesValues)),
-          widens(POLICY, "Vault's precedence of wildcard policy paths in LIST requests", listsMoreIn(true)),
+          widens(
+              POLICY,
+              "Vault's precedence of wildcard policy paths in LIST requests",
+              listsMoreIn(true)),
           breaks(
               POLICY,
               "checking each element of a list against allowed_parameters",
@@ -146,7 +149,10 @@ public final class ProductOptions {
               POLICY,
               "OpenBao's stricter allowed_parameters check (which rejects a list even if each element is allowed)",
               policy(PolicyText::allowsValues)),
-          widens(POLICY, "OpenBao's precedence of wildcard policy paths in LIST requests", listsMoreIn(false)),
+          widens(
+              POLICY,
+              "OpenBao's precedence of wildcard policy paths in LIST requests",
+              listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
 
   private ProductOptions() {}

@@ -155,7 +155,9 @@ public final class Recovery {
               : Printable.line(
                   left.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", ")));
       throw new ExplainedException(
-          "Vault accepted the write, but the item still differs from the snapshot: " + rest + ". Check whether another client is changing the item, then run the command again.");
+          "Vault accepted the write, but the item still differs from the snapshot: "
+              + rest
+              + ". Check whether another client is changing the item, then run the command again.");
     }
     recovered.add(path);
     // An item with a new ID now looks as if somebody had created it again.

@@ -121,7 +121,8 @@ final class Router {
       return Optional.of(Problem.IS_NAMESPACE.note());
     }
     if (!wanted.target().startsWith(prefix)) {
-      throw new InvalidInputException("--to must be in the same namespace as the path that you are recovering");
+      throw new InvalidInputException(
+          "--to must be in the same namespace as the path that you are recovering");
     }
     for (Map.Entry<String, Note> impossible : IMPOSSIBLE.entrySet()) {
       if (wanted.asFolder().path().startsWith(prefix + impossible.getKey())) {

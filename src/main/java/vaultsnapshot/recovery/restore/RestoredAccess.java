@@ -76,11 +76,15 @@ final class RestoredAccess {
       return List.of("can't be compared, because this namespace has its own unseal keys");
     }
     if (change.kind() == Change.Kind.ADDED) {
-      return List.of(item.source().type().isOnlyByName() ? "will no longer be revoked" : "will be removed");
+      return List.of(
+          item.source().type().isOnlyByName() ? "will no longer be revoked" : "will be removed");
     }
     List<String> steps = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
-      steps.add(change.createdAgain() ? "will be replaced by the snapshot's item of the same name" : "will be recreated");
+      steps.add(
+          change.createdAgain()
+              ? "will be replaced by the snapshot's item of the same name"
+              : "will be recreated");
       if (item.source().type().form() == RecordType.Form.IDENTITIES) {
         steps.addAll(linksOf(item));
         return steps;

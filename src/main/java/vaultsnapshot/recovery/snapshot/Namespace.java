@@ -63,7 +63,8 @@ public final class Namespace {
     }
     if (hasOwnKeys(snapshot, folder)) {
       throw new ExplainedException(
-          "The namespace '%s' has its own unseal keys, so the CLI can't read it from the snapshot. The CLI only uses the cluster's keys.".formatted(path));
+          "The namespace '%s' has its own unseal keys, so the CLI can't read it from the snapshot. The CLI only uses the cluster's keys."
+              .formatted(path));
     }
     return new Namespace(snapshot, path, folder);
   }

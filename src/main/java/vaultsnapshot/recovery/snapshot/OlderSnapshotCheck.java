@@ -57,7 +57,8 @@ record OlderSnapshotCheck(
       return true;
     }
     if (ofRootKey.isShamir() && !opened.entries().containsKey(SHAMIR_KEY)) {
-      throw unverifiable("it lacks the entry " + SHAMIR_KEY + ", which holds the key for that check");
+      throw unverifiable(
+          "it lacks the entry " + SHAMIR_KEY + ", which holds the key for that check");
     }
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();
@@ -76,7 +77,8 @@ record OlderSnapshotCheck(
       }
     }
     if (neverMigrated) {
-      throw unverifiable("it uses a different seal than the cluster, and that seal's key isn't available");
+      throw unverifiable(
+          "it uses a different seal than the cluster, and that seal's key isn't available");
     }
     return false;
   }

@@ -214,7 +214,7 @@ final class KvCommandTest {
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--snapshot", FILE)).isZero();
     assertThat(cli.out())
         .isEqualTo(
-            "97 entries decrypted\n4 entries that the server reads before it is unsealed, such as the seal's settings\nPassed: The keys decrypt the whole snapshot.\n");
+            "97 entries decrypted\n4 entries skipped, as expected: data that the server reads before it is unsealed, such as the seal's settings\nPassed: The keys decrypt the whole snapshot.\n");
   }
 
   @Test
@@ -258,8 +258,7 @@ final class KvCommandTest {
     List<String> keys = List.of(KEYS.get(0), KEYS.get(1).substring(1), KEYS.get(2));
     assertThat(cli.run(keys, "kv", "list", "--snapshot", FILE)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
-        .contains(
-            "Expected unseal key 3 of 3. Pass one key per line. The key on line 2 wasn't accepted");
+        .containsSubsequence("The key on line 2 wasn't accepted", "Expected unseal key 3 of 3");
   }
 
   @Test
@@ -281,7 +280,7 @@ final class KvCommandTest {
             base64(packet), "Unseal Key 1: " + base64(packet), HexFormat.of().formatHex(packet))) {
       cli.run(List.of(line), "kv", "list", "--snapshot", FILE);
 
-      assertThat(cli.err()).contains("If it is encrypted with PGP");
+      assertThat(cli.err()).contains("may still be encrypted with PGP");
     }
   }
 
@@ -290,7 +289,7 @@ final class KvCommandTest {
     String file = OpenableSnapshots.file("static.snap").toString();
 
     cli.run(KEYS, "kv", "list", "--snapshot", file);
-    assertThat(cli.err()).contains("Expected static seal key", "It is a recovery key");
+    assertThat(cli.err()).contains("Expected static seal key", "It looks like a recovery key");
 
     // The only recovery key of a cluster is as long as the seal's key.
     cli.run(List.of(base64(new byte[32])), "kv", "list", "--snapshot", file);
@@ -329,6 +328,6 @@ final class KvCommandTest {
     assertThat(cli.run(KEYS, "kv", "list", "--snapshot", large.toString()))
         .isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
-        .contains("is too small for the snapshot: 80000", "Set TMPDIR to another directory");
+        .contains("is too small for the snapshot", " TB more", "Set TMPDIR to another directory");
   }
 }

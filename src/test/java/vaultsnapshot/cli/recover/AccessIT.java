@@ -334,13 +334,13 @@ final class AccessIT {
     assertThat(planOfRestore(new TestCommandLine(vault.variables()), snapshot))
         .containsSubsequence(
             "The restore makes these access changes",
-            "identity/group/name/leavers: is recreated; members +lea",
+            "identity/group/name/leavers: will be recreated; members +lea",
             "Lost")
         .contains(
             "users/bound: change token_bound_cidrs -192.0.2.0/24",
             "users/denied: change token_policies -no-secrets",
-            "identity/mfa/login-enforcement/lea: is removed",
-            "sys/policies/acl/no-secrets: is removed; currently attached to 1 user")
+            "identity/mfa/login-enforcement/lea: will be removed",
+            "sys/policies/acl/no-secrets: will be removed; currently attached to 1 user")
         .doesNotContain("secret/later", "\nLogin ");
   }
 

@@ -89,7 +89,7 @@ final class BusyPauseIT {
 
       assertThat(printed)
           .containsPattern(
-              "can't be renewed during the downtime: \\d+\n  \\d+ of auth/token/create\n")
+              "can't be renewed during the downtime: \\d+\n  \\d+ issued by auth/token/create\n")
           .contains("Recovered " + ROLE + ".")
           .doesNotContain("Warning", PauseProgress.text(Stage.REPEATING));
       assertThat(vault.has(ROLE)).isTrue();

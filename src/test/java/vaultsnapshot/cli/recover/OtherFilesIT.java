@@ -84,7 +84,7 @@ final class OtherFilesIT {
 
     JsonObject report = Json.object(result.out()).orElseThrow();
     assertThat(report.get("passed").getAsBoolean()).isFalse();
-    assertThat(report.get("snapshots").toString()).contains("It is empty.");
+    assertThat(report.get("snapshots").toString()).contains("It is an empty file.");
     assertThat(result.exitCode()).isEqualTo(ExitCode.DAMAGED);
   }
 

@@ -412,7 +412,10 @@ final class RecoverDamageIT {
     admin.delete("auth/approle/role/lost");
     admin.post("auth/approle/role/taker", Json.of("role_id", "taken"));
 
-    assertRefused(snapshot, "auth/approle/role/lost", "A different role now has its role ID");
+    assertRefused(
+        snapshot,
+        "auth/approle/role/lost",
+        "A different role now uses this role's original role ID");
   }
 
   @Test

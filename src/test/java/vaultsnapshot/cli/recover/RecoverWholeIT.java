@@ -162,7 +162,7 @@ final class RecoverWholeIT {
     assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
     assertThat(cli.out())
         .contains(
-            "Other writes made during the downtime may be lost",
+            "Writes that clients or Vault itself made during the downtime may be lost",
             "lost:\n  cubbyhole/ (1 request)\n");
   }
 
@@ -332,7 +332,8 @@ final class RecoverWholeIT {
       output(run(List.of(), restore()), 0);
 
       assertThat(colleague.out())
-          .contains("restoring it paused them again. The pause of client requests has ended.");
+          .contains(
+              "blocking them with rate limit quotas. The pause of client requests has ended.");
     }
 
     @Test

@@ -139,7 +139,7 @@ final class UndoIT {
 
     assertThat(output(vault.undo(from, to), 3))
         .contains(
-            "Both revoke its tokens (1)",
+            "Either command revokes its tokens (currently 1)",
             "vault auth disable one/",
             "vault auth move auth/two/ auth/two-replaced/");
     assertThat(valueOf("waits")).isEqualTo("accident");

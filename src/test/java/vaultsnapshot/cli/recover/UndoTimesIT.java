@@ -73,7 +73,7 @@ final class UndoTimesIT {
 
     assertThat(vault.has("kv/db")).isFalse();
     assertThat(output)
-        .contains("The nearest snapshots are from 2025-12-24T13:23:00Z and 2025-12-24T14:23:00Z")
+        .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
     assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
         .contains("span a longer period", "neither snapshot", "Undone.");

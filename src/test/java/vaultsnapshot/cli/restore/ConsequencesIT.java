@@ -104,7 +104,7 @@ final class ConsequencesIT {
             "Restored.",
             ". Check the cluster.",
             ". Once all nodes are running",
-            "After an attack",
+            "because of an attack",
             ". Restart Vault's clients")
         .doesNotContain("untouched", "Unchecked", "Expired", "Orphaned", "Revoked", password);
     assertThat(DATABASE.accepts("app", staticPassword("app"))).isFalse();
@@ -166,7 +166,7 @@ final class ConsequencesIT {
     assertThat(outcome.restore())
         .containsSubsequence(
             "The restore makes these access changes",
-            "auth/userpass/users/leaver: is recreated",
+            "auth/userpass/users/leaver: will be recreated",
             "auth/approle/role/web: secret ID becomes valid again",
             "are due",
             "database/static-roles/often",

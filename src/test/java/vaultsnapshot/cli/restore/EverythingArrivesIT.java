@@ -228,7 +228,7 @@ final class EverythingArrivesIT {
     assertThat(copy.output())
         .contains(
             "All its other tokens and credentials will stop working",
-            "their connection settings: database/",
+            "such as its databases: database/",
             "The secrets engines and auth methods weren't checked",
             "No node needs a restart");
     assertDifferences(from, to, copy.differences(), copy.output(), NOT_IN_COPY);
@@ -495,7 +495,7 @@ final class EverythingArrivesIT {
     String report =
         output
             .replaceFirst("(?s).*?(?=Security|Skipped|To do|$)", "")
-            .replaceAll("(Requests to these|Each node).*", "");
+            .replaceAll("(Change the connection settings of these|Each node).*", "");
     assertNamed(differences, report, from == to ? allowed : allowed + "|" + ONLY_IN.get(from));
   }
 

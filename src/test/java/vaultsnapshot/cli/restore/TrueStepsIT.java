@@ -93,7 +93,7 @@ final class TrueStepsIT {
           .containsSubsequence(
               "All of this cluster's tokens and credentials will stop working",
               "Your current token will stop working",
-              "from the snapshot: auth/people/ (userpass), 1 root token",
+              "The snapshot has: auth/people/ (userpass), 1 root token",
               "Restoring.",
               "Log in with a token or user that existed when the snapshot was taken")
           .doesNotContain("still work", "stay valid");

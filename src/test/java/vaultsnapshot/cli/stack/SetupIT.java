@@ -126,7 +126,7 @@ final class SetupIT {
 
     assertThat(setUp(List.of())).as(cli.err()).isZero();
 
-    assertThat(cli.out()).contains("Everything is set up. Nothing was changed.");
+    assertThat(cli.out()).contains("Setup found nothing to create or update. Nothing was changed.");
     assertThat(state()).isEqualTo(state);
   }
 
@@ -389,7 +389,7 @@ final class SetupIT {
     String state = state();
     assertThat(setUp(YES)).isEqualTo(ExitCode.FAILED);
     assertThat(cli.err())
-        .contains("lacks the capability create or update for sys/auth/approle, " + ROLE);
+        .contains("lacks the capability 'create' or 'update' for sys/auth/approle, " + ROLE);
     assertThat(state()).isEqualTo(state);
   }
 
@@ -532,7 +532,7 @@ final class SetupIT {
             .contains(
                 action,
                 "111122223333, but your current account is 000000000000",
-                "delete the secret");
+                "delete the misplaced secret");
       }
     } finally {
       System.setProperty(ENDPOINT, LocalAws.shared().endpoint().toString());

@@ -39,11 +39,11 @@ final class BadArchivesTest {
         arguments(
             "JSON",
             "{\"errors\":[]}".getBytes(UTF_8),
-            "the bytes 7b 22 instead of 1f 8b. It looks like JSON"),
+            "the bytes 7b 22 instead of 1f 8b). It looks like JSON"),
         arguments(
             "HTML",
             "<html>".getBytes(UTF_8),
-            "the bytes 3c 68 instead of 1f 8b. It looks like HTML"),
+            "the bytes 3c 68 instead of 1f 8b). It looks like HTML"),
         arguments(
             "truncated content", Arrays.copyOf(SNAPSHOT, 5000), "after 5000 bytes, in state.bin"),
         arguments("missing gzip trailer", truncate(8), "in the gzip trailer"),

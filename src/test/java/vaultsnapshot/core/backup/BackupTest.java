@@ -168,7 +168,7 @@ final class BackupTest {
   @ParameterizedTest
   @CsvSource({
     "PUT .*partNumber.*, Nothing was stored.",
-    "POST .*uploadId.*, The snapshot may be stored."
+    "POST .*uploadId.*, The snapshot may still have reached S3."
   })
   void interruptedRunReportsOutcomeAndRevokesToken(String request, String state) {
     Thread run = Thread.currentThread();
@@ -346,7 +346,8 @@ final class BackupTest {
     BackupException failure = backup.failure(EVENT);
     assertThat(failure)
         .hasMessageContainingAll(
-            "It is unclear whether the snapshot was stored", "The snapshot may be stored.");
+            "It is unclear whether the snapshot was stored",
+            "The snapshot may still have reached S3.");
   }
 
   /** S3 can complete the first commit after the run has failed for another reason. */
@@ -360,7 +361,8 @@ final class BackupTest {
     backup.onPause(() -> bucket.refusing(99, "POST .*uploads.*", 403, "AccessDenied"));
     BackupException failure = backup.failure(EVENT);
     assertThat(failure)
-        .hasMessageContainingAll("CreateMultipartUpload", "The snapshot may be stored.");
+        .hasMessageContainingAll(
+            "CreateMultipartUpload", "The snapshot may still have reached S3.");
   }
 
   @Test

@@ -49,7 +49,7 @@ final class GivenTokenIT {
     assertThat(check.passed()).isTrue();
     assertThat(check.toJson())
         .doesNotContain("backups stop", "stop backups")
-        .contains("Each run renews it");
+        .contains("Each run renews the token");
   }
 
   @ParameterizedTest

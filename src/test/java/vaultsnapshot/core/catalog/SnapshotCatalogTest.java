@@ -293,15 +293,15 @@ final class SnapshotCatalogTest {
   @ParameterizedTest
   @CsvSource({
     "404, NoSuchBucket, correct SNAPSHOT_BUCKET ('backups')",
-    "301, PermanentRedirect, Use a bucket in the function's region",
-    "400, AuthorizationHeaderMalformed, Use a bucket in the function's region",
+    "301, PermanentRedirect, needs a bucket in its own region",
+    "400, AuthorizationHeaderMalformed, needs a bucket in its own region",
     "403, AccessDenied, Allow s3:ListBucket on arn:aws:s3:::backups (s3:prefix prod/*)",
     "400, ExpiredToken, The AWS credentials are expired or wrong",
     "403, InvalidAccessKeyId, The AWS credentials are expired or wrong",
     "403, SignatureDoesNotMatch, The AWS credentials are expired or wrong",
     "403, RequestTimeTooSkewed, clock",
     "400, KMS.NotFoundException, Allow kms:GenerateDataKey and kms:Decrypt",
-    "403, InvalidObjectState, RestoreObject",
+    "403, InvalidObjectState, aws s3api restore-object",
     "400, SomethingNew, SomethingNew 'S3's own words' (HTTP 400; request id REQUEST1)"
   })
   void permanentErrorSaysWhatToChange(int status, String code, String remedy) {

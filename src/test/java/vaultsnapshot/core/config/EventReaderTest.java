@@ -109,11 +109,11 @@ final class EventReaderTest {
         "{'Records':[{'eventSource':'aws:s3'}]}|The event has unknown keys: Records. To back up now, send {}",
         "{'Records':[{'EventSource':'aws:sns','Sns':{'Message':'{}'}}]}|The event has unknown keys: Records",
         "{'lable':'a'}|The event has unknown keys: lable. To back up now, send {}",
-        "{'label':'a','detail':{'label':'b'}}|label is set twice. Keep only the value under",
+        "{'label':'a','detail':{'label':'b'}}|label is set twice in the event. Keep only the value under",
         "[]|The event isn't a JSON object. To back up now, send {}",
         "{'detail':[]}|detail isn't a JSON object. To back up now, send {}",
         "{'time':'noon'}|time is 'noon'. Use a time such as 2026-11-23T02:00:00Z",
-        "{'detail':{'lable':'a'}}|detail has unknown keys: lable. Use only action, label",
+        "{'detail':{'lable':'a'}}|detail has unknown keys: lable. The event's \"detail\" object accepts only: action, label",
         "{'detail':{'label':7}}|detail.label is '7'. Use 1 to 63",
         "{'detail':{'label':'Not A Label'}}|detail.label is 'Not A Label'",
         "{'detail':{'action':'audit'}}|detail.action is 'audit'. Use \"backup\" or \"check\"",
@@ -140,7 +140,7 @@ final class EventReaderTest {
     readAuditAction("{'detail':{'action':'repair','label':'x'}}");
     assertThat(problems.found())
         .containsExactly(
-            "detail has unknown keys: label. Use only action",
+            "detail has unknown keys: label. The event's \"detail\" object accepts only: action",
             "detail.action is 'repair'. Use \"audit\" or \"age\"");
   }
 

@@ -66,8 +66,8 @@ final class StagedFileTest {
       assertThatThrownBy(() -> stage(file))
           .is(PERMANENT)
           .hasMessage(
-              "%s is too small for the snapshot: %d free bytes are needed, but it has only %d. Set TMPDIR to another directory. For the Lambda function, increase the ephemeral storage (at most 10240 MB) or set STAGING=stream"
-                  .formatted(directory, RESERVE_BYTES + 600, RESERVE_BYTES + 400));
+              "%s is too small for the snapshot: it has 16.8 MB free, and needs at least 200 B more. Set TMPDIR to another directory. For the Lambda function, set the stack parameter Staging to stream (STAGING=stream)"
+                  .formatted(directory));
     }
   }
 

@@ -85,6 +85,15 @@ final class LogTest {
   }
 
   @Test
+  void quotedCauseIsNotRepeated() {
+    log.error(
+        "Run failed",
+        new IllegalStateException("upload failed: disk full", new IOException("disk full")));
+    assertThat(parsed().get("error").getAsString())
+        .isEqualTo("IllegalStateException: upload failed: disk full; caused by IOException");
+  }
+
+  @Test
   void warningCanContainAFailure() {
     log.warn("Token not revoked", new IOException(), field("stage", "revoke"));
     assertThat(parsed().get("level").getAsString()).isEqualTo("WARN");

@@ -230,7 +230,7 @@ final class AuditTest {
     bucket.put(record, "{}".getBytes(UTF_8), Map.of());
     assertThat(audit(NOW.plus(Duration.ofDays(1))).problems())
         .singleElement()
-        .satisfies(problem -> assertThat(problem.message()).contains("record is damaged"));
+        .satisfies(problem -> assertThat(problem.message()).contains("results, is damaged"));
     assertThat(audit(NOW.plus(Duration.ofDays(2))).problems()).isEmpty();
   }
 

@@ -67,8 +67,8 @@ final class BucketCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'<Noncurrent.*</NoncurrentVersionExpiration>', '', keeps them forever",
-    "</NoncurrentDays>, $0<NewerNoncurrentVersions>1</NewerNoncurrentVersions>, keeps them forever",
+    "'<Noncurrent.*</NoncurrentVersionExpiration>', '', keeps deleted versions forever",
+    "</NoncurrentDays>, $0<NewerNoncurrentVersions>1</NewerNoncurrentVersions>, keeps deleted versions forever",
     ">7<, >1<, NoncurrentDays is 1",
     ">7<, >6<, NoncurrentDays is 6",
     "prod/, prod/2026, only some hourly snapshots expire",

@@ -59,7 +59,8 @@ final class ClientPauseTest {
   @Test
   void noLimitIsLoweredIfTheExemptPathsAreIgnored() {
     cluster.onWrite(CONFIG, _ -> Optional.of(Json.of()));
-    assertThatThrownBy(() -> pause("ann").begin(api)).hasMessageContaining("exempt paths");
+    assertThatThrownBy(() -> pause("ann").begin(api))
+        .hasMessageContaining("ignored rate_limit_exempt_paths");
     assertThat(rates()).containsExactly(10.0, 20.0);
   }
 
@@ -129,7 +130,7 @@ final class ClientPauseTest {
     cluster.data().get(CONFIG).getAsJsonArray("rate_limit_exempt_paths").add("other/path");
 
     assertThatThrownBy(() -> pause.requireIntact(api))
-        .hasMessageContaining("Their change was kept");
+        .hasMessageContaining("wouldn't overwrite their change");
     pause.end(api);
 
     assertThat(rates()).containsExactly(11.0);

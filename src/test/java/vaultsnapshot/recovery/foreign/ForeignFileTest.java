@@ -150,14 +150,14 @@ final class ForeignFileTest {
           zip -q -P p - raft.snap # a password-protected zip archive
           printf 'age-encryption.org/v1\\n-> X25519 ' # encrypted with age
           echo version https://git-lfs.github.com/spec/v1 # git lfs pull
-          true # It is empty
-          gzip < /dev/null # Inside is empty
+          true # It is an empty file
+          gzip < /dev/null # Inside is an empty file
           echo '{"errors":["permission denied"]}' # JSON
           echo '<!DOCTYPE html><title>Sign in</title>' # HTML
           echo 'Error taking the snapshot: 403' # text, such as an error message
           cat a/state.bin # only a part of a snapshot
-          tar -czf - a/meta.json a/state.bin # another file of its snapshot is missing
-          echo x >> a/state.bin; tar -czf - a # is missing or was changed
+          tar -czf - a/meta.json a/state.bin # another file is missing
+          echo x >> a/state.bin; tar -czf - a # a checksum doesn't match
           gunzip < "$SAMPLES/raft.db.start.gz" # BoltDB
           gunzip < "$SAMPLES/raft.db.start.gz" > a/raft.db; tar -czf - a/raft.db # or raft.db (a/raft.db)
           cat "$SAMPLES/consul-1.7.3.snap" # a Consul snapshot

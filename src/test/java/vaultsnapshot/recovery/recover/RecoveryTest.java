@@ -114,7 +114,7 @@ final class RecoveryTest {
             Map.of(
                 "kv/denied", "Permission denied.",
                 "kv/ignored",
-                    "Vault accepted the write, but the item still differs from the snapshot: it is missing"));
+                    "Vault accepted the write, but the item still differs from the snapshot: it is missing when read back. Check whether another client is changing the item, then run the command again."));
   }
 
   @Test

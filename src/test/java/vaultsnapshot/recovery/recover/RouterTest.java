@@ -72,7 +72,7 @@ auth/approle/             | --exclude         | whole engine
 auth/token/roles/         |                   | records
 identity/entity/name/ann  |                   | API, in a pause RECORDS
 identity/oidc/key/default |                   | records
-identity/                 | --whole           | error: Only 'restore'
+identity/                 | --whole           | error: --whole doesn't work
 sys/policy/web            |                   | API
 sys/policies/             |                   | API, in a pause RECORDS
 sys/audit/file            |                   | refused: AUDIT_DEVICE

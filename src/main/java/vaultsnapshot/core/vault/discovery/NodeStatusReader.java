@@ -72,7 +72,8 @@ public record NodeStatusReader(RequestSender sender) {
     return LeaderStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER)))
         .orElseThrow(() ->
             VaultOperation.LEADER.missing(
-                address, "raft_applied_index field, which requires OpenBao, or Vault 1.4.2 or later"));
+                address,
+                "raft_applied_index field, which requires OpenBao, or Vault 1.4.2 or later"));
   }
 
   /** Throws an exception if the node is neither active nor a standby. */
@@ -89,7 +90,8 @@ public record NodeStatusReader(RequestSender sender) {
           case 200, 429, 473, 474 -> "";
           case 472 ->
               "is a disaster recovery secondary (472), which has no snapshots. Set VAULT_ADDR to the primary cluster";
-          case 501 -> "isn't initialized (501). Check that VAULT_ADDR points to the right node. If this is a new cluster, run 'vault operator init'";
+          case 501 ->
+              "isn't initialized (501). Check that VAULT_ADDR points to the right node. If this is a new cluster, run 'vault operator init'";
           case 503 -> "is sealed (503). Unseal it";
           case 530 -> "was removed from its cluster (530). Remove it from VAULT_ADDR";
           default -> throw response.failure();

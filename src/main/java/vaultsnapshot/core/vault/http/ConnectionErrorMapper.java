@@ -68,7 +68,8 @@ public final class ConnectionErrorMapper {
       case SocketTimeoutException _ when operation == VaultOperation.SNAPSHOT ->
           late + ". Vault reads its whole database before it responds. Check the load on the node";
       case SocketTimeoutException _ -> late;
-      case NoHttpResponseException _ -> "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
+      case NoHttpResponseException _ ->
+          "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
       // A server with TLS closes the connection when it gets a long request without TLS.
       case SocketException _ when address.getScheme().equals("http") ->
           closed + "If the server uses TLS, set VAULT_ADDR to its https:// address";

@@ -42,7 +42,9 @@ public record OpenResponse(
       byte[] text = body().readNBytes((MAX_BODY_MIB << 20) + 1);
       if (text.length > MAX_BODY_MIB << 20) {
         throw new IOException(
-            "the response has more than " + MAX_BODY_MIB + " MiB, the most that vault-snapshot can read in one response");
+            "the response has more than "
+                + MAX_BODY_MIB
+                + " MiB, the most that vault-snapshot can read in one response");
       }
       return new VaultResponse(
               request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8))

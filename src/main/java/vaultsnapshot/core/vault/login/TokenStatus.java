@@ -35,7 +35,8 @@ public record TokenStatus(long uses, boolean expires, boolean periodic) {
   public Optional<String> problem() {
     if (isLimited()) {
       return Optional.of(
-          "The token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. " + ADVICE);
+          "The token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
+              + ADVICE);
     }
     return expires && !periodic
         ? Optional.of(

@@ -44,7 +44,8 @@ public final class AuditDevices {
           kept.add(device);
         } else if (declared.stream().anyMatch(own -> overlap(own, device))) {
           report.addLeftOut(
-              "Audit devices that conflict with those in this cluster's configuration file", path(device));
+              "Audit devices that conflict with those in this cluster's configuration file",
+              path(device));
         } else if (isConfigured(device)) {
           report.addLeftOut(
               "Audit devices declared in the source cluster's configuration file", path(device));

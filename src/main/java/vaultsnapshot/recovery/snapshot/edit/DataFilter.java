@@ -126,7 +126,8 @@ record DataFilter(
       changes.remove(folder + "sys/" + LEASES + mount.path());
       if (mount.hasUserData()) {
         report.addLeftOut(
-            purpose == Purpose.ISOLATED ? CONNECTING : "Mounts that this cluster has no plugin for", name);
+            purpose == Purpose.ISOLATED ? CONNECTING : "Mounts that this cluster has no plugin for",
+            name);
       }
     }
     mounts.removeIf(mount -> !kept.containsKey(folder + mount.folder()));

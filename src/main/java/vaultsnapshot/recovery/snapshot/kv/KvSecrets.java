@@ -250,7 +250,9 @@ public record KvSecrets(Namespace namespace) {
                 number,
                 path,
                 metadata.readableVersions(),
-                metadata.describe(number).isPresent() ? " Version " + number + " was destroyed before the snapshot was taken." : ""));
+                metadata.describe(number).isPresent()
+                    ? " Version " + number + " was destroyed before the snapshot was taken."
+                    : ""));
   }
 
   private KvMount mountOf(String path) throws IOException {

@@ -72,7 +72,9 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     Settings settings = settings();
     String key =
         decrypt(settings, like)
-            .orElseThrow(() -> new UnavailableKeyException("The transit key no longer decrypts the snapshot. Check whether someone replaced the key on the transit server while this command was running."))
+            .orElseThrow(() ->
+                new UnavailableKeyException(
+                    "The transit key no longer decrypts the snapshot. Check whether someone replaced the key on the transit server while this command was running."))
             .key();
     Secret plaintext = new Secret(Base64.getEncoder().encodeToString(content));
     VaultResponse response = send(settings, "encrypt/" + key, "plaintext", plaintext);

@@ -81,7 +81,8 @@ public final class EntryReader implements Closeable {
       try {
         entry = ProtobufMessage.parse(bytes);
       } catch (BufferUnderflowException otherFormat) {
-        throw new DamagedArchiveException("its Vault data (state.bin) contains an entry that can't be parsed");
+        throw new DamagedArchiveException(
+            "its Vault data (state.bin) contains an entry that can't be parsed");
       }
       key = entry.bytes(1);
       keyText = null;

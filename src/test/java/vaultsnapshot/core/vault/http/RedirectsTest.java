@@ -79,7 +79,7 @@ final class RedirectsTest {
         .is(TEMPORARY)
         .hasMessageContainingAll(
             unreachable + " (snapshot): no connection",
-            standby.address() + " redirected there",
+            "redirected to that address by " + standby.address(),
             "route only to the active node: use /v1/sys/health without standbyok");
   }
 

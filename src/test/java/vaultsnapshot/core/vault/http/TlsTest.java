@@ -96,7 +96,7 @@ final class TlsTest {
         "store the CA's root certificate as ca_cert");
     assertFails(
         TestVaultClient.settings(List.of(otherCa), List.of(node.address())),
-        "or the right root certificate");
+        "or root certificate to ca_cert");
   }
 
   @Test
@@ -107,7 +107,7 @@ final class TlsTest {
     URI address = leaderSignedBy(intermediate).address();
     assertFails(
         TestVaultClient.settings(List.of(root.certificate()), List.of(address)),
-        "Add the intermediate certificate to ca_cert");
+        "Add the missing intermediate or root certificate to ca_cert");
     List<X509Certificate> both = List.of(root.certificate(), intermediate.certificate());
     assertThat(
             closeables
@@ -132,7 +132,7 @@ final class TlsTest {
     FakeVault standby = closeables.add(FakeVault.start()).asStandbyOf(leader.address());
     assertThatThrownBy(() -> closeables.add(TestVaultClient.of(standby.address())).findActiveNode())
         .hasMessageContainingAll(
-            leader.address() + " (health): TLS failed", "This address is the api_addr of a node");
+            leader.address() + " (health): TLS failed", "advertises this address as its api_addr");
   }
 
   private FakeVault leaderSignedBy(HeldCertificate issuer) {

@@ -21,10 +21,10 @@ final class VaultErrorHintsTest {
         "RESTORE|400|a different autoseal key; use the snapshot-force API|can use its seal",
         "RAFT_CONFIGURATION|400|raft storage is not in use|storage is not Raft",
         "WRITE_SECRET|500|JSON object exceeds allowed entry count|max_json_object_entry_count",
-        "JOIN|500|no|must reach the leader",
+        "JOIN|500|no|must be able to reach the leader",
         "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true",
         "SNAPSHOT|500|no|Check the node",
-        "SNAPSHOT|504|no|Increase that timeout",
+        "SNAPSHOT|504|no|Increase the timeout of the load balancer",
         "HEALTH|504|no|found no healthy node"
       })
   void errorGetsHint(VaultOperation operation, int status, String errors, String hint) {

@@ -107,7 +107,8 @@ final class SnapshotMergeTest {
   /** A cluster with two engines on one path seals itself for good. */
   @Test
   void engineInTheSamePathIsRefused() throws Exception {
-    assertThatPathIsRefused("gone/sub/", "new", "gone/sub/, which conflicts with the path gone/");
+    assertThatPathIsRefused(
+        "gone/sub/", "new", "gone/sub/, which overlaps the path of the mount to recover, gone/");
   }
 
   @Test

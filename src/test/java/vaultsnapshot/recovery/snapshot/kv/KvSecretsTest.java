@@ -70,7 +70,7 @@ final class KvSecretsTest {
           if (expected.get("destroyed").getAsBoolean()) {
             assertThatThrownBy(() -> secrets.read("secret/" + name, version))
                 .hasMessageContaining(
-                    "doesn't contain version 2 of secret/destroyed, only [1, 3]. That version was destroyed.");
+                    "doesn't contain version 2 of secret/destroyed. Available versions: [1, 3]. Version 2 was destroyed");
           } else {
             JsonObject metadata = secrets.read("secret/" + name, version).metadata().orElseThrow();
             assertThat(metadata.entrySet()).containsAll(expected.entrySet());

@@ -297,7 +297,9 @@ final class CertificateAuthorities {
         Json.texts(imported, "imported_issuers").stream()
             .findFirst()
             .or(() -> liveId(issuer.id()))
-            .orElseThrow(() -> new ExplainedException("Vault accepted the request to import the CA certificate, but reported no new issuer. Check the mount's issuers, then run the command again."));
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "Vault accepted the request to import the CA certificate, but reported no new issuer. Check the mount's issuers, then run the command again."));
     readLiveIssuer(id);
     // The API replaces all settings of an issuer.
     JsonObject settings = issuer.settings(recordOf(issuer), products.toOpenBao());
