@@ -123,7 +123,7 @@ final class BadArchivesTest {
         built(
             "too many zeros",
             tar(tar -> Arrays.copyOf(tar, tar.length + (1 << 20))),
-            "more than 65536 zeros"));
+            "more than 65536 zero bytes"));
   }
 
   private static ArchiveBuilder tar(UnaryOperator<byte[]> change) {
