@@ -31,6 +31,6 @@ public final class YesOption {
       context.print(question + " Confirmed by --yes.");
       return true;
     }
-    return context.confirms(question);
+    return context.approves(question);
   }
 }

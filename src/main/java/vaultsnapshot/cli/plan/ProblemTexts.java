@@ -71,7 +71,7 @@ final class ProblemTexts {
           "Vault's API can't unset %s. Add --exact to revert the change in Vault's storage instead, which needs downtime."
               .formatted(note.values());
       case DIFFERENT_KEY ->
-          "Vault has a different key with this name: the key was recreated, trimmed or restored after the snapshot. To keep both keys, recover the old key under another name: use 'recover' with --to. "
+          "Vault has a different key with this name: the key was recreated, trimmed or restored after the snapshot. To keep both keys, recover the old key under another name: use 'recover' with --to MOUNT/keys/NEW_NAME. "
               + (note.isUndo()
                   ? "To give the old key this name and keep the current key under a new name, use --old-credentials with this path."
                   : "To permanently delete the current key and replace it with the old one, use --overwrite with --old-credentials.");

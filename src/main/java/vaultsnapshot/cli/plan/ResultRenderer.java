@@ -55,6 +55,13 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
         .notices()
         .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
     boolean isUndo = report.operation() == PlanReport.Operation.UNDO;
+    if (countKept() > 0) {
+      lines.addAll(
+          text(
+              "Skipped %s, because the current data differs from the snapshot. To replace it, add --overwrite."
+                  .formatted(Amounts.count(countKept(), "item")),
+              Colour.NONE));
+    }
     List<PlannedChange> written = written().toList();
     boolean isOnlyOne = result.written().size() == 1;
     boolean hasOneApiWrite =
@@ -93,16 +100,19 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     if (report.operation() == PlanReport.Operation.UNDO) {
       return "There is nothing to undo." + reminders();
     }
-    long kept =
-        report.plan().skipped().stream().filter(skip -> skip.category() == Category.KEPT).count();
+    long kept = countKept();
     if (kept > 0) {
       return "Nothing was changed. To replace the current value of %s with the snapshot's, add --overwrite."
           .formatted(Amounts.count(kept, "item"));
     }
     return "Nothing was changed."
         + (report.plan().skipped().isEmpty() && report.excluded().isEmpty()
-            ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. To find out when the data changed, run 'vault-snapshot diff --since 7d'."
+            ? " If data is still missing or wrong, the damage predates this snapshot, so choose an earlier one with --snapshot. If your snapshots are in S3, find out when the data changed with 'vault-snapshot diff --since 7d'."
             : "");
+  }
+
+  private long countKept() {
+    return result.remaining().stream().filter(skip -> skip.category() == Category.KEPT).count();
   }
 
   private Stream<PlannedChange> written() {

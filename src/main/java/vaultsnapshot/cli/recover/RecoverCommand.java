@@ -228,9 +228,13 @@ public final class RecoverCommand implements Callable<Integer> {
     if (version.isPresent() && all.getFirst().path().matches("(?s)(auth|sys|identity)/.*")) {
       throw new InvalidInputException("--secret-version needs the path of one KV secret");
     }
-    if (oldCredentials && (paths.isEmpty() || !overwrite)) {
+    if (oldCredentials && !overwrite) {
       throw new InvalidInputException(
-          "--old-credentials needs --overwrite and a PATH argument. It doesn't apply to paths from the --paths file, so type each path whose credentials you want to revert on the command line");
+          "--old-credentials needs --overwrite, because it replaces current passwords and keys");
+    }
+    if (oldCredentials && paths.isEmpty()) {
+      throw new InvalidInputException(
+          "--old-credentials needs a PATH argument. As a safeguard, it doesn't apply to paths from the --paths file");
     }
     // A script has its keys at hand, and gets this refusal with the exit code 3.
     if (context.terminal()

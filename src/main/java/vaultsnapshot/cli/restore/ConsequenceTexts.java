@@ -31,7 +31,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
         all == 0
             ? "No items have changed since the snapshot."
             : ("Changes to %s since the snapshot: %d added, %d changed, %d deleted."
-                    + " 'vault-snapshot diff' lists them.")
+                    + " To review them, run 'vault-snapshot diff' with this snapshot.")
                 .formatted(
                     Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
     return items.unread().isEmpty()

@@ -117,7 +117,17 @@ public record CommandContext(
 
   /** Asks a question, and returns whether the answer is yes. */
   public boolean confirms(String question) throws IOException, InterruptedException {
-    return ask(question + (terminal ? " [y/N] " : " [y/N]\n"), "yes or no").matches("(?i)y|yes");
+    return confirms(question, "yes or no");
+  }
+
+  private boolean confirms(String question, String expected)
+      throws IOException, InterruptedException {
+    return ask(question + (terminal ? " [y/N] " : " [y/N]\n"), expected).matches("(?i)y|yes");
+  }
+
+  /** Asks the final question, which {@code --yes} would have answered. */
+  public boolean approves(String question) throws IOException, InterruptedException {
+    return confirms(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
   /** Returns the same context with another standard input. */

@@ -24,6 +24,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Omission;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.PlannedChange.Action;
@@ -80,6 +81,16 @@ final class PlanRendererTest {
     document.add(
         "result", json.result(resultOf(json.report().plan(), json.report().plan().failures())));
     assertGolden("undo.json", PlanJson.print(document));
+  }
+
+  @Test
+  void resultCountsTheItemsThatNeedOverwrite() {
+    PlanReport report = SamplePlans.policy();
+    Skip kept = new Skip(new FullPath("secret/a"), Skip.Category.KEPT, Omission.DIFFERS.note());
+    RunResult result = resultOf(report.plan(), List.of(kept));
+
+    assertThat(Line.join(new ResultRenderer(report, result, Layout.PLAIN, true).summary()))
+        .containsSubsequence("Skipped 1 item", "add --overwrite", "Recovered ");
   }
 
   @Test

@@ -73,8 +73,8 @@ final class DeclarationsIT {
 
       assertThat(output)
           .contains(
-              "replaces: sys/audit/above/, sys/audit/changed/, sys/audit/moved/\n",
-              "replaces: acme v1.0.0")
+              "configuration file: sys/audit/above/, sys/audit/changed/, sys/audit/moved/\n",
+              "already declares: acme v1.0.0")
           .doesNotContain(
               "no node will become active", "keeps its current seal", "own root tokens");
       restart(cluster);
@@ -107,7 +107,7 @@ final class DeclarationsIT {
                     "--confirm",
                     HOST);
 
-        assertThat(output).contains("replaces: sys/audit/main/");
+        assertThat(output).contains("configuration file: sys/audit/main/");
         LocalNode node = rebuilt.nodes().getFirst();
         node.kill();
         node.start();

@@ -18,7 +18,7 @@ public final class VaultErrorHints {
 
   /** What to change if Vault doesn't know the token. OpenBao doesn't say so. */
   public static final String INVALID_TOKEN =
-      "The token has expired, was revoked, or belongs to another cluster. On the command line, run 'vault login' again";
+      "The token has expired, was revoked, or belongs to another cluster. On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
 
   /** What to change if Vault's message contains {@code errorPart}. */
   private record Hint(String errorPart, String text) {}

@@ -175,7 +175,7 @@ public final class OnlinePlanner {
       return new LiveEngine(api, target, mount.description(), false);
     }
     throw new ExplainedException(
-        "Vault has no secrets engine for %s. Enable one, or choose another path with --to."
+        "Vault has no secrets engine for %s. Enable one, or pass --to a full path that starts with an existing mount."
             .formatted(target));
   }
 
