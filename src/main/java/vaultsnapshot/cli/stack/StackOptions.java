@@ -72,7 +72,7 @@ final class StackOptions {
     Optional<String> variable = context.environment().text("CLUSTER_NAME");
     if (variable.isPresent() && !variable.get().equals(stack.cluster())) {
       context.warn(
-          "Warning: This stack backs up %s, not the cluster in CLUSTER_NAME. To use the one in CLUSTER_NAME, add --cluster %s"
+          "Warning: Using the cluster %s from your SAM configuration, although CLUSTER_NAME names a different cluster. If you meant the other cluster, run the command with --cluster %s"
               .formatted(stack.cluster(), Printable.shellWord(variable.get())));
     }
     return new ChosenStack(stack, Optional.of(config));

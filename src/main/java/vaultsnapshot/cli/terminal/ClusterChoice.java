@@ -80,8 +80,8 @@ public final class ClusterChoice {
       // With both variables, people have named the cluster's bucket themselves.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
-            ("Warning: SNAPSHOT_BUCKET is set, so the CLI uses the bucket %s. To use the bucket"
-                    + " from the stack of the cluster %s, unset SNAPSHOT_BUCKET.")
+            ("Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s"
+                    + " is backed up to a different bucket, unset SNAPSHOT_BUCKET.")
                 .formatted(given.text(BUCKET).orElseThrow(), option.get()));
       }
       return;

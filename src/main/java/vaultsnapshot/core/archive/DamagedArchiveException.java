@@ -7,7 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   /** Such a cluster goes on working, so its snapshots can be the only sign. */
   private static final String SEAL_HINT =
-      "With auto-unseal, check that the cluster can use its seal, such as its KMS key or its transit server and token. Vault needs the seal to finish each snapshot";
+      "If you use auto-unseal, check that the cluster can use its seal (such as its KMS key, or its transit server and token), because Vault cuts snapshots short when the seal is unavailable";
 
   private final String problem;
   private final boolean brokeOff;
@@ -72,7 +72,7 @@ public final class DamagedArchiveException extends ExplainedException {
   /** Returns this failure for a fresh snapshot of a cluster, which says nothing about a backup. */
   public ExplainedException ofRunningCluster() {
     return new ExplainedException(
-        "The running cluster couldn't send a snapshot of its current data: %s. The stored snapshots aren't affected."
+        "The running cluster couldn't send a snapshot of its current data, which this command needs: %s. Your existing backups aren't affected."
             .formatted(inDownload().problem),
         this);
   }

@@ -16,7 +16,7 @@ public final class EntryLimit {
       throw new ExplainedException(
           String.format(
               Locale.ROOT,
-              "The snapshot has an entry of %,d bytes, but this command reads at most %d MiB per entry. Run 'verify' to check whether the snapshot is intact. If so, you can still restore it into the cluster that it came from, because an ordinary restore has no such limit.",
+              "This command can't read the snapshot, because one Vault storage entry is too large (%,d bytes; the command supports at most %d MiB). If the snapshot passes 'vault-snapshot verify', you can still restore all of it into the cluster that it came from.",
               bytes,
               MAX_BYTES >> 20));
     }

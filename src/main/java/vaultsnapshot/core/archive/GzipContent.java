@@ -86,7 +86,7 @@ final class GzipContent implements AutoCloseable {
     setPart("the gzip trailer");
     compressed.unread(inflater.getRemaining());
     checkTrailerField("CRC-32", crc.getValue());
-    checkTrailerField("size modulo 2^32", sizeBytes & 0xffff_ffffL);
+    checkTrailerField("size", sizeBytes & 0xffff_ffffL);
     long end = compressed.usedBytes();
     if (compressed.read() >= 0) {
       throw DamagedArchiveException.tooLong(end);
@@ -129,7 +129,7 @@ final class GzipContent implements AutoCloseable {
     }
     if (actual != expected) {
       throw new DamagedArchiveException(
-          "it fails gzip's integrity check (the %s of its content is %08x, but should be %08x)"
+          "it fails gzip's integrity check (the %s of its content is 0x%08x, but should be 0x%08x)"
               .formatted(name, actual, expected));
     }
   }

@@ -81,7 +81,7 @@ final class MemberContent {
 
   private void refillIfEmpty() throws IOException {
     if (remaining() == 0) {
-      throw new IllegalStateException("The tar member was read past its end");
+      throw new IllegalStateException("Internal error: vault-snapshot read past the end of a file in the snapshot archive");
     }
     if (position == limit) {
       int taken = content.take(bytesAfterWindow);

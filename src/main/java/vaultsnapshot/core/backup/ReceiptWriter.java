@@ -71,7 +71,7 @@ record ReceiptWriter(Run run) {
   private ExplainedException deleted() {
     run.record(Run.Result.UNUSABLE);
     return new ExplainedException(
-        "%s was stored by an earlier run, but another process deleted it during this run. To take a new backup, invoke the function again."
+        "This run is a retry of an earlier backup, whose snapshot %s has just been deleted from S3 by something else. To take a new backup, invoke the function with {}."
             .formatted(run.name().key()));
   }
 
@@ -86,7 +86,7 @@ record ReceiptWriter(Run run) {
     } catch (DamagedArchiveException damaged) {
       run.record(Run.Result.UNUSABLE);
       throw new ExplainedException(
-          "%s: %s. The snapshot was modified after an earlier run stored it. Delete the damaged snapshot, and invoke the function again"
+          "This run is a retry of an earlier backup, whose snapshot in S3 is unusable. %s: %s. New backups aren't blocked. Delete the damaged snapshot, then invoke the function with {} to take a new one"
               .formatted(run.name().key(), damaged.getMessage()),
           damaged);
     }

@@ -60,8 +60,11 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
     }
     if (newestByCluster.size() > 1) {
       notes.accept(
-          "There are snapshots from %s clusters, for example because the cluster was rebuilt and got a new ID. Using the newest snapshot. To use a different one, specify its name. The newest snapshot of each cluster:%s"
-              .formatted(newestByCluster.size(), String.join("", newestByCluster.values())));
+          "There are snapshots from %s clusters under this cluster name, as happens after a rebuild. Using the newest snapshot, %s. If you need another cluster's data, specify its snapshot instead. The newest snapshot of each cluster:%s"
+              .formatted(
+                  newestByCluster.size(),
+                  newest.orElseThrow().key(),
+                  String.join("", newestByCluster.values())));
     }
     return newest;
   }

@@ -232,7 +232,7 @@ public record Receipt(
   private static InvalidInputException invalid(String subject, String problem) {
     return new InvalidInputException(
         subject,
-        "the receipt %s. Delete this metadata file, but keep its snapshot. The next daily backup audit will report how to recreate the file"
+        "the receipt %s. Delete only this .json metadata file. The next daily backup audit will report how to recreate it from the snapshot"
             .formatted(problem));
   }
 }

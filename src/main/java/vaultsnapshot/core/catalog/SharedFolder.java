@@ -38,7 +38,7 @@ public record SharedFolder(SnapshotCatalog catalog) {
     }
     return cameBack.size() > 1
         ? Optional.of(
-            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME, which is the stack's parameter ClusterName. After the fix, this message can keep appearing for up to %s more backups"
+            "Several clusters store their snapshots in %s: %s. Give each its own CLUSTER_NAME (the stack parameter ClusterName), or you could restore the wrong cluster's data. This check looks at the newest %s snapshots, so it can keep failing for that many backups after the fix"
                 .formatted(catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_CHECKED))
         : Optional.empty();
   }

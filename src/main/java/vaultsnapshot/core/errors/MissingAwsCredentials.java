@@ -14,6 +14,6 @@ public final class MissingAwsCredentials {
     return Optional.ofNullable(failure.getMessage())
         .filter(message -> message.contains("Unable to load credentials"))
         .map(_ ->
-            "there are no AWS credentials. A Lambda function gets them from its role. Elsewhere, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE");
+            "there are no AWS credentials. Set AWS_PROFILE, or both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (in Lambda, check the function's role instead)");
   }
 }

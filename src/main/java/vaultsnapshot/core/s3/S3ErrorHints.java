@@ -69,7 +69,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           "S3 has a problem or is overloaded, and retries failed too. Try again later. If the error persists, check the AWS Health Dashboard";
       case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
           "The data was corrupted in transit to S3. Check proxies and gateways in between";
-      case "AccessDenied", "HTTP 403" -> proxyHint(answer.error()) + accessDenied(answer.message());
+      case "AccessDenied", "HTTP 403" -> accessDenied(answer.message()) + proxyHint(answer.error());
+      case "KMS.DisabledException" ->
+          "The KMS key that encrypts this object is disabled. Enable it with 'aws kms enable-key'";
       default -> code.startsWith("KMS.") ? ALLOW_KEY : "";
     };
   }
@@ -81,7 +83,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   /** S3 gives each answer a request ID. */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
-        ? "The response has no request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY. If the error did come from S3: "
+        ? ". If the permissions are already correct, this response (which has no S3 request ID) may have come from a proxy. Check HTTPS_PROXY and NO_PROXY"
         : "";
   }
 
@@ -105,10 +107,10 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             : "Allow " + permission + " in " + policy(denial.group("lacking"));
     if (explicit && action.equals("s3:PutObject")) {
       return hint
-          + ". If the policy requires an encryption header, set EncryptionKey (a stack parameter) to the required KMS key so that the function sends the header";
+          + ". If the policy requires an encryption header, set EncryptionKey (a stack parameter) to the ARN of the required KMS key instead of changing the policy";
     }
     return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
-        ? "%s%s. If the policy has a condition on s3:prefix, use StringLikeIfExists there, because this request has no prefix"
+        ? "%s%s. If the policy has a condition on s3:prefix, change its operator to StringLikeIfExists"
             .formatted(hint, WITHOUT_LIST_PERMISSION)
         : hint;
   }
