@@ -11,7 +11,7 @@ public final class UnclearCommitException extends BucketException {
 
   UnclearCommitException(BucketException commit, BucketException lookup) {
     super(
-        "%s. It is unclear whether the snapshot was stored, because looking it up in S3 failed too: %s"
+        "It is unclear whether the snapshot was stored, because two S3 requests failed. (1) Finishing the upload: %s. (2) Checking whether the snapshot exists: %s"
             .formatted(commit.getMessage(), lookup.getMessage()),
         true,
         commit);

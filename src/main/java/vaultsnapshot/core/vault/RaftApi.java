@@ -102,7 +102,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     if (sentBytes > sizeBytes - END_BYTES) {
       throw new UnclearChangeException(
           failure,
-          "The snapshot may have been restored despite the error. Check the cluster's data before you repeat the restore");
+          "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data");
     }
     return new VaultException(
         "%s. Vault stopped reading after %s of %s bytes, so it restored nothing. Increase http_read_timeout in the listener's configuration, for example to 30m"

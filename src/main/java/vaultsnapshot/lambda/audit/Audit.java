@@ -192,7 +192,7 @@ public final class Audit {
     if (!listed.hasReceipt() && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())) {
       problems.add(
           name.key(),
-          "The snapshot has no receipt (.json metadata file), because the backup was interrupted. To write the receipt, invoke the snapshot function with {\"time\":\"%s\"%s}"
+          "An interrupted backup stored this snapshot but no receipt (.json metadata file). You can restore the snapshot without it. To create the receipt and clear this warning, invoke the snapshot function with {\"time\":\"%s\"%s}"
               .formatted(
                   name.scheduledAt(),
                   name.label().map(",\"detail\":{\"label\":\"%s\"}"::formatted).orElse("")));

@@ -119,8 +119,8 @@ record AuditRecord(
     } catch (RuntimeException unreadable) { // Each type has its own exception.
       throw new InvalidInputException(
           key,
-          "this file, in which an earlier backup audit saved its results, is damaged: "
-              + unreadable.getMessage());
+          "this file, in which an earlier backup audit saved its results, is damaged (%s), so this audit may miss recent deletions from the bucket. You don't need to repair the file, because each daily audit saves a new one"
+              .formatted(unreadable.getMessage()));
     }
   }
 }

@@ -47,7 +47,7 @@ record RetentionCheck(
   private static final int MAX_NAMED = 5;
 
   private static final String BRING_BACK =
-      " S3 keeps deleted snapshots for at least seven days. To undelete them, follow docs/operate/retention.md. The backup audit stops reporting this after seven days, even if you do nothing.";
+      " If this was a mistake, undelete the snapshots now (docs/operate/retention.md): S3 may erase them permanently seven days after the deletion. If it was intended, ignore this warning, which stops after seven days.";
 
   /**
    * Reports deleted snapshots.
@@ -81,7 +81,7 @@ record RetentionCheck(
   private static String describe(Loss loss) {
     List<String> keys = loss.keys();
     if (keys.isEmpty()) {
-      return "Everything under the cluster's S3 prefix was deleted, including the files that track which snapshots existed. The backup audit noticed this at %s.%s"
+      return "Everything under the cluster's S3 prefix was deleted, including all snapshots. The backup audit noticed this at %s.%s"
           .formatted(loss.noticedAt(), BRING_BACK);
     }
     return "Snapshots were deleted before their retention period expired: %s%s%s"
@@ -182,7 +182,7 @@ record RetentionCheck(
         && DueSnapshots.days(catalog, folder, limit).orElse(days).equals(days)) {
       problems.add(
           stay.name().key(),
-          "The snapshot should have expired, but has no tag 'retention', which S3's lifecycle rules need to delete it. The next backup should add the tag. If it doesn't, the snapshot function's log says why.");
+          "The snapshot should have expired, but S3 keeps it because it has no tag 'retention'. No action is needed yet: the next backup should add the tag. If the next daily audit reports this again, look for the cause in the snapshot function's log.");
     }
     return end.isAfter(nextAudit()) ? "kept" : stay.expiryTag();
   }

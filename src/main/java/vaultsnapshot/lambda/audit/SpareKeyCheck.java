@@ -33,6 +33,9 @@ final class SpareKeyCheck {
   /** People also delete a spare key on purpose, so the report must end some day. */
   private static final Duration REPORT_LOSS = Duration.ofDays(30);
 
+  private static final String PURPOSE =
+      "A spare key is the file that you need to decrypt snapshots if Vault's auto-unseal KMS key is ever lost.";
+
   private static final String RUN = "Run 'vault-snapshot spare-key'";
 
   private final SpareKeyFolder folder;
@@ -73,8 +76,8 @@ final class SpareKeyCheck {
     if (!sha256.equals(expected)) {
       problems.add(
           key,
-          "The spare key was changed after it was stored, so it may no longer decrypt snapshots if Vault's auto-unseal KMS key is lost. "
-              + bringBack(key));
+          "This spare key was changed after it was stored, and may no longer work. %s %s"
+              .formatted(PURPOSE, bringBack(key)));
       return;
     }
     try {
@@ -87,13 +90,14 @@ final class SpareKeyCheck {
     if (bucket.tags(key).containsKey(Tier.TAG)) {
       problems.add(
           key,
-          "The spare key has the tag '%s', so S3 will delete it. To keep it, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
-              .formatted(Tier.TAG, bucket.settings().bucket(), shellKey(key)));
+          "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
+              .formatted(Tier.TAG, PURPOSE, bucket.settings().bucket(), shellKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
           key,
-          "S3 failed to copy the spare key to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).");
+          "S3 failed to copy this spare key to the replica bucket and won't try again. %s Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md)."
+              .formatted(PURPOSE));
     }
   }
 
@@ -106,12 +110,12 @@ final class SpareKeyCheck {
     known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
     problems.add(
         spare.key(),
-        "The spare key is gone from the bucket. Without it, you may be unable to decrypt snapshots if Vault's auto-unseal KMS key is lost. The backup audit reports this for %d days. %s"
-            .formatted(REPORT_LOSS.toDays(), bringBack(spare.key())));
+        "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, take two steps. %s"
+            .formatted(PURPOSE, REPORT_LOSS.toDays(), bringBack(spare.key())));
   }
 
   private String bringBack(String key) {
-    return "%s to create a new one. Older snapshots may still need the original, so also look for its earlier S3 version: aws s3api list-object-versions --bucket %s --prefix %s"
+    return "%s to create a new spare key. Then download and keep the original, which older snapshots may need. To find its earlier S3 version, run: aws s3api list-object-versions --bucket %s --prefix %s"
         .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
   }
 
@@ -133,14 +137,14 @@ final class SpareKeyCheck {
     if (sameRootKey.isEmpty()) {
       problems.add(
           folder.prefix(),
-          "The spare keys may no longer decrypt the newest snapshot, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s to create a new spare key, which decrypts snapshots if the KMS key is lost. Keep the older spare keys for the older snapshots."
-              .formatted(RUN));
+          "You need a new spare key. %s Your existing spare keys may no longer decrypt new snapshots, because the cluster's root key or KMS key has changed, for example in a rekey or a restore. %s now, and keep the older spare keys for older snapshots."
+              .formatted(PURPOSE, RUN));
     } else if (sameRootKey.stream()
         .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
       problems.add(
           folder.prefix(),
-          "The cluster's recovery keys may have changed. The existing spare keys, which decrypt snapshots if the KMS key is lost, only work with the previous recovery keys. %s with the current recovery keys to create a new one."
-              .formatted(RUN));
+          "Create a new spare key, because the cluster's recovery keys may have changed. %s It works only with the recovery keys that it was created with. %s now, and enter the current recovery keys."
+              .formatted(PURPOSE, RUN));
     }
   }
 }

@@ -92,7 +92,7 @@ public record BucketCheck(Bucket bucket) {
     }
     List<String> differences = differences(rules);
     return differences.isEmpty()
-        ? new Assessment(PASSED, "Lifecycle rules expire only superseded snapshots.")
+        ? new Assessment(PASSED, "Lifecycle rules delete old snapshots and keep the newest.")
         : new Assessment(
             WARNING,
             "Lifecycle rules are missing or differ from what the stack expects: %s.%s"
@@ -176,7 +176,7 @@ public record BucketCheck(Bucket bucket) {
         && !(policy.denies("s3:DeleteObjectVersion", snapshot, ADMINISTRATORS)
             && policy.denies("s3:PutObjectTagging", snapshot, ADMINISTRATORS)
             && policy.denies("s3:PutLifecycleConfiguration", arn, ADMINISTRATORS))) {
-      missing.add("deletion by principals outside AdministratorArns");
+      missing.add("deletion by principals that aren't in the stack parameter AdministratorArns");
     } else if (settings.onlyAdministratorsDelete()
         && !(policy.denies("s3:DeleteObjectTagging", snapshot, ADMINISTRATORS)
             && policy.denies("s3:DeleteObjectVersionTagging", snapshot, ADMINISTRATORS))) {

@@ -164,7 +164,7 @@ public final class SetupCheck {
           add(
               "revocation",
               WARNING,
-              "The token in the Secrets Manager secret couldn't be renewed, so backups stop when it expires. "
+              "The token in the Secrets Manager secret couldn't be renewed, so backups stop when it expires. Before then, fix the following error, or store a new periodic token in the secret: "
                   + notRenewed.reason());
       case RevocationResult.Failed failed -> add("revocation", FAILED, failed.reason());
     }

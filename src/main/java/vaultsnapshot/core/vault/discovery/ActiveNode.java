@@ -33,7 +33,7 @@ public record ActiveNode(
     if (index < raftAppliedIndex) {
       // OpenBao standbys answer 200 with old data, even after they were removed from the cluster.
       throw VaultException.temporary(
-          "The snapshot from %s is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have served the request. %s"
+          "The snapshot just downloaded from %s was rejected because it is stale: its Raft index is %d, but the active node had already applied index %d. A standby or a removed node may have served the request. %s"
               .formatted(address, index, raftAppliedIndex, VaultErrorHints.BALANCER));
     }
   }

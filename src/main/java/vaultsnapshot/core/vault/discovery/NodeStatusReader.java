@@ -73,7 +73,7 @@ public record NodeStatusReader(RequestSender sender) {
         .orElseThrow(() ->
             VaultOperation.LEADER.missing(
                 address,
-                "raft_applied_index field, which requires OpenBao, or Vault 1.4.2 or later"));
+                "raft_applied_index field, so the server is either too old (you need Vault 1.4.2 or later, or OpenBao) or isn't Vault"));
   }
 
   /** Throws an exception if the node is neither active nor a standby. */

@@ -44,7 +44,7 @@ public record OpenResponse(
         throw new IOException(
             "the response has more than "
                 + MAX_BODY_MIB
-                + " MiB, the most that vault-snapshot can read in one response");
+                + " MiB, which is too large for vault-snapshot. You can't raise this limit, so use the Vault CLI for this data");
       }
       return new VaultResponse(
               request, address, status(), retryAfter(), new String(text, StandardCharsets.UTF_8))

@@ -53,10 +53,10 @@ public final class VaultErrorHints {
           new Hint("failed to read request body", READ_TIMEOUT),
           new Hint(
               "different autoseal key",
-              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key. If the key was rotated, its old versions must still be enabled. With a static seal, each key needs its own ID, so give a new cluster its own current_key_id. If the seal key that encrypted the snapshot is lost or differs from the cluster's, follow docs/outage/cluster-lost.md"),
+              "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal, such as its KMS key, including the key's older versions. If the snapshot was taken with a different seal key, or that key is lost, follow docs/outage/cluster-lost.md. For a static seal only: if the cluster has a new key, it also needs a new current_key_id"),
           new Hint(
               "snapshot-force",
-              "The cluster rejected the snapshot because it was taken with different unseal keys. Initialize a new cluster to restore it into, as described in docs/outage/cluster-lost.md"),
+              "The cluster rejected the snapshot because it was taken with different unseal keys. Follow docs/outage/cluster-lost.md to restore it into a new cluster. You will need the unseal keys that were valid when the snapshot was taken"),
           new Hint("already has state", HAS_CLUSTER),
           new Hint("keyring already present", HAS_CLUSTER),
           new Hint(
@@ -79,7 +79,7 @@ public final class VaultErrorHints {
       return "The new node didn't join. Check its log. The new node must be able to reach the leader, and must have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
     }
     if (status == 504 && operation.transfersSnapshot()) {
-      return "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond, because it reads its whole database first. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly";
+      return "A load balancer or proxy in front of Vault timed out. Vault can take minutes to respond when it takes or restores a snapshot. Increase the timeout of the load balancer or proxy, for example to 10 minutes, or connect to the nodes directly";
     }
     // Each server answers this request without a token.
     if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
@@ -90,11 +90,14 @@ public final class VaultErrorHints {
           "The token's policy in the root namespace needs: %s. If the policy is correct, check whether the token has expired, has reached its use limit, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
               .formatted(operation.policy());
       case 404 ->
-          "The server doesn't have this API endpoint. Check VAULT_ADDR and the server's version. Snapshots require Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required)";
+          "The server doesn't have this API endpoint. Check VAULT_ADDR and the server's version"
+              + (operation.path().contains("/raft/")
+                  ? ". This endpoint requires Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required)"
+                  : "");
       case 413 ->
           "Increase the maximum size of a request in Vault's listener (max_request_size) or in the load balancer";
       case 429 ->
-          "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If an earlier 'vault-snapshot recover' exited while it was blocking client requests, the quota may be left over from that run. In that case, run 'vault-snapshot end-pause' instead";
+          "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config";
       case 500 -> "Check the node's log";
       case 502, 504 -> "The load balancer found no healthy node. Check its targets";
       case 503 ->

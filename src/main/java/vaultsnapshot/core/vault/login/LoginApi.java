@@ -28,7 +28,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
 
   private static final String LOCKOUT =
-      "The role or user may be locked out: by default, five failed logins block even correct credentials for 15 minutes. If 'vault read sys/locked-users' lists the role or user, wait for the lockout to end, or run 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
+      "First, run 'vault read sys/locked-users' to see whether failed logins (five by default) have locked out the role or user. If so, wait for the lockout to end (15 minutes by default), or end it now with 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
 
   /**
    * Logs in and returns the token. A {@link Login.Token} is only checked.
@@ -148,7 +148,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static String checkRegion(Login.Aws aws) {
     return aws.stsRegion()
         .map(region ->
-            "The secret sets sts_region, so the auth mount must use that region's STS endpoint. Changing the endpoint affects every client of the auth mount. To change it, run: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
+            "The secret sets sts_region, so the auth mount must use that region's STS endpoint. If it doesn't yet, run this command, which affects every client of the auth mount: vault write auth/%s/config/client sts_region=%s sts_endpoint=%s"
                 .formatted(
                     encodePath(aws.mount()), region, AwsIamLoginRequest.regionalEndpoint(region)))
         .orElse(
