@@ -132,7 +132,7 @@ public record AlarmTopicCheck(BackupStack stack) {
       text = email + " has confirmed its subscription.";
     } else if (states.contains(PENDING)) {
       text =
-          "%s won't receive alerts until the subscription is confirmed. Don't click the link in the email from AWS Notifications, because confirming that way lets anyone with an alert email unsubscribe the address. Instead, copy the link's Token parameter and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
+          "%s won't receive alerts until the subscription is confirmed. Don't click the confirmation link in the email from AWS Notifications: if you do, the unsubscribe link in every alert will work without authentication. Instead, copy the Token parameter from the confirmation link, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
               .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
     } else {
       text =

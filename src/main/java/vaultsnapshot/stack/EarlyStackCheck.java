@@ -32,7 +32,7 @@ record EarlyStackCheck(BackupStack stack, boolean pathStyle) {
           : Optional.empty();
     } catch (BucketException unreadable) {
       return note(
-          "The bucket's lifecycle rules can't be read (s3:GetLifecycleConfiguration). If one has 'monthly' in its name, "
+          "Upgrading this stack may change how snapshots expire. The bucket's lifecycle rules can't be read (s3:GetLifecycleConfiguration), so check them yourself. If a rule has 'monthly' in its name, it is from an older vault-snapshot release: "
               + STEPS);
     }
   }

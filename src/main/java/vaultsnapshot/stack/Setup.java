@@ -56,7 +56,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         && !config.isUsed()) {
       if (!hasTopic) {
         throw new InvalidInputException(
-            "--email is missing. Without an email address, you won't be alerted when backups stop.");
+            "--email is missing. Setup requires an email address to alert when backups stop. Add --email ADDRESS.");
       }
       wanted.put("AlarmEmail", "\"\"");
     }
@@ -82,7 +82,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         throw unusableSecret(
             config,
             secret.get(),
-            "has no valid credentials for the AppRole %s on this cluster".formatted(request.role()),
+            "has no valid credentials for the AppRole '%s' on this cluster".formatted(request.role()),
             "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
       }
       wanted.put(SamConfig.SECRET, secret.get());
@@ -154,7 +154,7 @@ public record Setup(VaultSession admin, VaultSettings vault) {
     String advice =
         config.isUsed()
             ? adviceIfOwn
-            : "The secret may belong to another cluster, whose backups would stop if you overwrote it. To give this cluster its own secret and stack, choose a new SAM environment name with --config-env. If the secret does belong to this cluster, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
+            : "Don't overwrite the secret: it may belong to another cluster, whose backups would stop. If you are setting up this cluster for the first time, pass a new name to --config-env to give it its own secret and stack. If you set it up before, check VAULT_ADDR and --role-name, or use the samconfig.toml that deployed its stack.";
     return new InvalidInputException(
         "Can't use the existing Secrets Manager secret",
         "%s %s. Nothing was changed. %s".formatted(arn, problem, advice));

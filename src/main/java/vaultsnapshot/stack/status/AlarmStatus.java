@@ -110,7 +110,7 @@ record AlarmStatus(BackupStack stack, Health lastBackup, Instant now) {
 
   private String explain(String title, MetricAlarm alarm) {
     if (stack.isNew(now) && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)) {
-      return "On a new stack, this alarm clears within an hour after you run 'vault-snapshot backup'.";
+      return "This is expected, because the stack is new. Run 'vault-snapshot backup' if you haven't yet. The alarm clears within an hour after that.";
     }
     return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operate/alarms.md.");
   }

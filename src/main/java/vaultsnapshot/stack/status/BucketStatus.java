@@ -129,8 +129,11 @@ final class BucketStatus {
       return Health.bad(
           NONE_YET,
           Severity.WARNING,
-          "No backup audit has finished yet. The audit checks the snapshots in S3 once a day. To start it now on a new stack, run: "
-              + backupCommand());
+          "No backup audit has finished yet. The audit checks the snapshots in S3 once a day. "
+              + (stack.createdAt().plus(Duration.ofDays(1)).isAfter(now)
+                  ? "Wait for it, or take a backup now, which also runs the first audit: "
+                      + backupCommand()
+                  : "It should have run by now. Follow \"Start an audit now\" in docs/operate/alarms.md."));
     }
     long count = Math.round(last.get().value());
     return describeAudit(
@@ -197,7 +200,7 @@ final class BucketStatus {
         Severity.WARNING,
         copy.problem()
             .orElse(
-                "No snapshot has been replicated yet. S3 replicates only new snapshots, usually within 15 minutes."));
+                "No snapshot has been replicated yet. S3 replicates only snapshots taken after replication was enabled, usually within 15 minutes. Check again after the next backup."));
   }
 
   private SnapshotListing folder() throws IOException, InterruptedException {

@@ -86,9 +86,8 @@ public final class EnteredKeys implements AutoCloseable {
     }
     if (!found.isEmpty()) {
       return request.kind() == KeyRequest.Kind.STATIC
-          ? "It looks like a recovery key, which can't decrypt a snapshot. Enter the static seal key"
-              + " from the server's configuration."
-          : "It is incomplete, or belongs to a cluster with a different number of %ss."
+          ? "It looks like a recovery key. Enter the static seal key instead, from the seal block of the server's configuration."
+          : "It has the wrong length. Check that you copied the whole %s, and that it belongs to the right cluster."
               .formatted(request.noun());
     }
     return decoded.length > MIN_PGP_BYTES

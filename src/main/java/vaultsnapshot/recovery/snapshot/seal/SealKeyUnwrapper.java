@@ -48,7 +48,7 @@ public interface SealKeyUnwrapper {
   static SealKeyUnwrapper unavailable() {
     return (keyId, wrappedKey) -> {
       throw new UnavailableKeyException(
-          "The snapshot can't be decrypted, because the key of its seal isn't available.");
+          "The snapshot can't be decrypted, because the CLI doesn't have the seal key that it was encrypted with.");
     };
   }
 }

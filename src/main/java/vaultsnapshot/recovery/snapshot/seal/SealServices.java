@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.text.Printable;
 
 /**
  * Decrypts with the keys that are outside a cluster: in a transit engine or a {@link KeyService}.
@@ -22,14 +23,15 @@ public record SealServices(Map<String, String> variables, Consumer<String> befor
     }
     return (keyId, wrappedKey) ->
         seal.keyService()
-            .orElseThrow(SealServices::unknownSeal)
+            .orElseThrow(() -> unknownSeal(seal))
             .unwrap(keyId, wrappedKey, variables, beforeUse);
   }
 
-  private static UnavailableKeyException unknownSeal() {
+  private static UnavailableKeyException unknownSeal(Seal seal) {
     return new UnavailableKeyException(
-        "The CLI can only decrypt snapshots with these seal types: shamir, static, %s, transit."
+        "The CLI can't decrypt snapshots with the seal type '%s'. It supports only shamir, static, %s and transit."
             .formatted(
+                Printable.line(seal.type()),
                 KeyService.all().stream().map(KeyService::type).collect(Collectors.joining(", "))));
   }
 

@@ -162,7 +162,10 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
       return new Settings(server, new Secret(token), mount, List.of(keys.split(",", -1)));
     } catch (InvalidInputException invalid) {
       throw new UnavailableKeyException(
-          withOwnNames(String.join(". ", invalid.problems())) + ".", invalid);
+          "To decrypt, the CLI needs access to the Vault server that provides transit auto-unseal. "
+              + withOwnNames(String.join(". ", invalid.problems()))
+              + ".",
+          invalid);
     }
   }
 

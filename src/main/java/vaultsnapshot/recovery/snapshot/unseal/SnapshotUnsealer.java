@@ -79,7 +79,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       return unsealWithSeal(snapshot, owner);
     } catch (UnavailableKeyException onlyForThisSnapshot) {
       throw DamagedArchiveException.unusable(
-          "the cluster's KMS key is available but doesn't decrypt %s, so the snapshot is from another cluster or was tampered with. The CLI didn't fall back to your spare key, because it does so only when the KMS key is unavailable"
+          "%s was tampered with or comes from another cluster. The cluster's KMS key is available, but doesn't decrypt it"
               .formatted(Printable.line(snapshot.location())));
     }
   }
@@ -185,7 +185,7 @@ public final class SnapshotUnsealer implements AutoCloseable {
       return unseal(older);
     }
     String failure =
-        "The snapshot %s can't be checked for tampering. %s"
+        "The snapshot %s can't be checked for tampering, because its seal key is unavailable. %s"
             .formatted(Printable.line(older.location()), unavailable.getMessage());
     if (older.seal().allowsSpareKey()) {
       Optional<OpenSnapshot> opened = spare.insteadOf(services.of(older.seal()), older, failure);

@@ -51,7 +51,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
   OpenSnapshot rehearse(SealedSnapshot snapshot) throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(snapshot.seal());
     String ifNone =
-        "The snapshot can't be decrypted without KMS, because no spare key was found. A spare key lets you decrypt snapshots with the recovery keys instead of KMS. To create one, run 'vault-snapshot spare-key' while the KMS key still works.";
+        "The snapshot can't be decrypted without KMS, because no spare key was found. A spare key is a copy of Vault's root key, encrypted with your recovery keys. You must create it in advance: run 'vault-snapshot spare-key' while the KMS key still works.";
     return unseal(snapshot, find(snapshot, ifNone));
   }
 

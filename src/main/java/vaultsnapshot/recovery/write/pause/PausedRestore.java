@@ -229,7 +229,7 @@ public final class PausedRestore {
       }
     }
     throw new ExplainedException(
-        "The cluster kept writing to storage even though client requests were blocked. The recovery was canceled, because it would have discarded these writes. Try again at a quieter time, or add --allow-lost-writes to accept losing them.");
+        "The recovery was canceled to avoid losing data that Vault wrote during the downtime. Blocking clients doesn't stop every write: for example, static roles still rotate. Try again when Vault is less busy, or add --allow-lost-writes to recover anyway and lose such writes.");
   }
 
   /** Writes the backup and the merged snapshot. */

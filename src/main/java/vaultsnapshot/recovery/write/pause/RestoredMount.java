@@ -95,7 +95,7 @@ public final class RestoredMount {
   }
 
   private static String unchecked(Mount mount, VaultException failure) {
-    return "%s couldn't be checked: %s. Test the mount yourself by sending it a request. With OpenBao, restart the standbys first."
+    return "%s couldn't be checked: %s. Send the mount a request to confirm that it works. If you run OpenBao, restart the standby nodes before that test."
         .formatted(mount.path(), failure.getMessage());
   }
 

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.write.pause.MergedItem;
 /** One API request that gives a role the same stored record as a pause would. */
 public final class RoleWrite {
   private static final String USE_PAUSE =
-      "To write the role directly to storage instead, with brief downtime, add --exact.";
+      "To get the role exactly as in the snapshot, run the command again with --exact, which writes directly to storage and causes brief downtime.";
 
   private final RoleKind kind;
   private final MergedItem item;
