@@ -88,7 +88,7 @@ final class IncidentPicker {
           count(interval, Change.Kind.ADDED),
           interval.example().map(Printable::shellWord).orElse(""));
     }
-    context.print("Each row counts the changes from its snapshot to the next (row 1: to now):");
+    context.print("Each row counts the changes between its snapshot and the one above it. Row 1 counts up to now.");
     context.printData(table.text());
   }
 

@@ -86,7 +86,7 @@ final class LaterSnapshots {
     } catch (ExplainedException unreadable) {
       access
           .context()
-          .note("Skipped %s and all later snapshots: %s".formatted(key, unreadable.getMessage()));
+          .note("Can't read %s, so the search continues with older snapshots only: %s".formatted(key, unreadable.getMessage()));
       return List.of();
     }
   }

@@ -31,7 +31,7 @@ public final class PauseProgress implements PauseListener {
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
       case REPEATING ->
-          "Starting over with a fresh snapshot of the running cluster, so that these writes aren't lost.";
+          "Retrying the recovery automatically, so that these writes aren't lost.";
       default -> StageTexts.stage(stage);
     };
   }

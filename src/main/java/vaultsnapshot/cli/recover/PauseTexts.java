@@ -35,11 +35,11 @@ final class PauseTexts {
     }
     if (!plan.seesRequests()) {
       lines.add(
-          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost. The CLI can't wait for such writes, because it can't read sys/in-flight-req. To fix this, give your token the 'read' capability on that path (requires Vault 1.10 or later).");
+          "Warning: A write that is still in flight when the downtime starts could be acknowledged and then lost. You can continue with this risk. To avoid it, first give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later), so that the CLI can wait for such writes.");
     }
     if (!isAuthentic) {
       lines.add(
-          "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering.");
+          "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }
     plan.warnings().forEach(warning -> lines.add(WarningTexts.inPlan(warning)));
     plan.silentStandbys().forEach(node -> lines.add(standby(plan.target(), node)));
@@ -65,7 +65,7 @@ final class PauseTexts {
         .filter(items -> !items.isEmpty())
         .map(items ->
             Printable.line(
-                "The standbys use the recovered %s only after a restart. Once the data is written, restart and unseal these nodes, one at a time: %s"
+                "The standbys use the recovered %s only after a restart. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
                     .formatted(
                         Problems.firstOf(items, ", "),
                         String.join(", ", plan.target().standbys().keySet()))));
@@ -76,11 +76,11 @@ final class PauseTexts {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(MergedItem::needsActivation)) {
       lines.add(
-          "If the data was written, two steps may remain. Check sys/locked-users for recovered users and roles that are still locked out by earlier failed logins. Then rotate any recovered static roles, whose passwords may be outdated.");
+          "After you complete the recovery, unlock any recovered users and roles that sys/locked-users lists. Also rotate any recovered static roles, because their passwords may be outdated.");
     }
     if (plan.hasReadingStandbys()) {
       lines.add(
-          "If the data was written, the standbys may not see it until you restart and unseal them, one at a time: "
+          "Once the cluster responds, restart and unseal these standbys, one at a time, so that they don't serve outdated data: "
               + Printable.line(String.join(", ", plan.target().standbys().keySet())));
     }
     plan.sealable().forEach(namespace -> lines.add(StageTexts.sealable(namespace)));
@@ -93,8 +93,12 @@ final class PauseTexts {
         .findFirst()
         .map(first ->
             Printable.line(
-                "Couldn't verify %s, such as %s: your token lacks the 'read' capability, or the server didn't respond. Read them yourself to check that they were recovered."
-                    .formatted(Amounts.count(paths.size(), "item"), first)));
+                "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
+                    .formatted(
+                        paths.size() == 1
+                            ? first
+                            : Amounts.count(paths.size(), "item") + ", such as " + first,
+                        paths.size() == 1 ? "the item" : "the items")));
   }
 
   /** Says what to do on a node. */

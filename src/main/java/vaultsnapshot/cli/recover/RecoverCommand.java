@@ -119,7 +119,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--exact",
       description =
-          "Write directly to storage, so that entities, groups and CAs keep their original IDs. Roles also bypass the API. Causes brief downtime.")
+          "Write entities, groups, CAs and roles directly to storage, which keeps their original IDs. Causes brief downtime.")
   private boolean exact;
 
   @Mixin private final PlanOptions planOptions = new PlanOptions();

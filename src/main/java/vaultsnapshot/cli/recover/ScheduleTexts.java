@@ -20,8 +20,8 @@ final class ScheduleTexts {
     if (schedule.mayLoseWrites()) {
       lines.add(
           schedule.attempts() == 1
-              ? "Any write that Vault still accepts during the downtime will be lost. Because you passed --allow-lost-writes, the CLI won't retry to keep it."
-              : "If Vault writes data during the downtime, the CLI starts over to keep that data. It makes up to %d attempts, taking about %s in total. Because you passed --allow-lost-writes, any writes during the last attempt will be lost."
+              ? "Some writes may get through despite the downtime. Because you passed --allow-lost-writes, the CLI won't retry the recovery, and those writes will be lost."
+              : "If a write gets through despite the downtime, the CLI retries the recovery to avoid losing it (up to %d attempts, about %s of downtime in total). Because you passed --allow-lost-writes, any writes during the last attempt will be lost."
                   .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
     }
     Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
@@ -30,15 +30,10 @@ final class ScheduleTexts {
     }
     if (!schedule.expiries().isComplete()) {
       lines.add(
-          "Warning: Some leases in the snapshot are unreadable, so more leases than expected may expire during the downtime.");
+          "Warning: More leases may expire during the downtime than this plan shows, because the CLI couldn't read all leases.");
     }
     if (schedule.isBusy() && !schedule.canCount()) {
-      lines.add(
-          "Warning: Tokens or leases expire soon. If one expires during the downtime, "
-              + (schedule.attempts() == 1
-                  ? "the CLI may report it as a lost write. "
-                  : "the CLI may have to start over, which extends the downtime. ")
-              + why(schedule));
+      lines.add(expirations(schedule));
     }
     if (schedule.meetsRotation()) {
       lines.add(
@@ -50,9 +45,23 @@ final class ScheduleTexts {
     return lines;
   }
 
+  private static String expirations(PauseSchedule schedule) {
+    String effect;
+    if (!schedule.isHopeless()) {
+      effect = ", which may make the downtime longer. You can continue anyway. Optional fix: ";
+    } else if (schedule.mayLoseWrites()) {
+      effect =
+          ", so the result may report lost writes even if none were lost. You can continue anyway. Optional fix: ";
+    } else {
+      effect =
+          ", and the CLI needs more information from Vault to recover safely while they do. Before you can apply this plan, ";
+    }
+    return "Warning: Tokens or leases expire soon" + effect + remedy(schedule);
+  }
+
   static String refusal(PauseSchedule schedule) {
-    return "The recovery didn't start, because it could overwrite a client's write. Nothing was changed.\nTokens or leases expire so often that some would expire during the downtime, and each expiration writes to storage. %s\nTo continue anyway, and lose any writes made during the downtime, add --allow-lost-writes."
-        .formatted(why(schedule));
+    return "The recovery didn't start, because the CLI can't check that no client write would be lost. Nothing was changed.\nTo enable that check on a cluster where tokens or leases expire frequently, %s\nOr add --allow-lost-writes to continue anyway, and lose any write that gets through during the downtime."
+        .formatted(remedy(schedule));
   }
 
   private static String renewals(Map<String, Long> byRole) {
@@ -67,21 +76,20 @@ final class ScheduleTexts {
         + (byRole.size() > NAMED ? "\n  and more, issued by other roles" : "");
   }
 
-  private static String why(PauseSchedule schedule) {
-    return "The CLI can't distinguish expirations from client writes, because "
-        + schedule
+  private static String remedy(PauseSchedule schedule) {
+    return schedule
             .countersProblem()
             .map(problem ->
                 switch (problem) {
                   case UNREADABLE ->
-                      "it can't read the active node's sys/metrics. Give your token the capability 'read' on that path, and check that no proxy or listener setting blocks the path. If the node has only just become active, retry in 30 seconds.";
+                      "give your token the capability 'read' on sys/metrics, and check that no proxy or listener setting blocks that path on the active node. If the node has only just become active, retry in 30 seconds.";
                   case NO_PROBE ->
-                      "it can't make the test write that checks the counters in sys/metrics. Give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot.";
+                      "give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot, where the CLI makes a test write.";
                   case INCOMPLETE ->
-                      "sys/metrics lacks the required counters. In the servers' telemetry stanza, allow vault.route, vault.token, vault.expire and vault.database in prefix_filter.";
+                      "let the CLI monitor expirations by allowing the metrics vault.route, vault.token, vault.expire and vault.database in the servers' telemetry prefix_filter.";
                 })
             .orElseGet(() ->
-                "a password rotation also writes to storage, and the snapshot doesn't say when %s rotates next. Upgrade Vault, and let that role rotate once."
+                "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
                     .formatted(Printable.line(schedule.unknownRotations().getFirst())));
   }
 }

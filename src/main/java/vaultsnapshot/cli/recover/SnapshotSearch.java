@@ -144,7 +144,7 @@ final class SnapshotSearch implements AutoCloseable {
         || !dialog
             .context()
             .confirms(
-                "Search %s, comparing each with the current data, for the most recent one that differs?"
+                "This snapshot matches the cluster at the requested paths. Search %s for the most recent one that differs?"
                     .formatted(older.describe()))) {
       return true;
     }

@@ -69,7 +69,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, Folding fold
             "Expired",
             leases(
                 consequences.isCompared()
-                    ? "Vault will revoke these active tokens and leases right after the restore, and delete their database and cloud users. The restore resets them (or their parent token) to an expiry time that has passed:"
+                    ? "These tokens and leases are valid now, but in the snapshot they (or their parent tokens) are past their expiry time. Vault will revoke them right after the restore, and delete their database and cloud users:"
                     : "These tokens and leases will be restored as expired, even if clients renewed them after the snapshot. Vault will revoke them immediately and delete the database and cloud users created for them:",
                 consequences.leases().expiring()))
         + row(

@@ -17,7 +17,7 @@ final class DeclarationTexts {
       return "";
     }
     return "If an audit device or plugin in the snapshot conflicts with OpenBao's"
-        + " configuration file, no node will become active after the restore.\n"
+        + " configuration file, no node will become active after the restore.\nIf that happens, "
         + remedy(review.declared());
   }
 
@@ -28,7 +28,7 @@ final class DeclarationTexts {
     }
     return Optional.of(
         "If no node becomes active and the server log shows an audit device or plugin"
-            + " error, the snapshot conflicts with the configuration file. "
+            + " error, the snapshot conflicts with the configuration file. To fix this, "
             + remedy(review.declared()));
   }
 
@@ -38,7 +38,7 @@ final class DeclarationTexts {
             .map(known -> known.blocks().stream().map("\n  "::concat).collect(Collectors.joining()))
             .map(" The configuration file has these blocks:"::concat)
             .orElse("");
-    return ("In that case, remove the 'audit' or 'plugin' block mentioned in the log from each"
+    return ("remove the 'audit' or 'plugin' block mentioned in the log from each"
             + " node's configuration file, restart the nodes, and follow %s.%s")
         .formatted(PAGE, blocks);
   }

@@ -29,7 +29,7 @@ final class NextSteps {
           + " spare-key";
 
   private static final String POSSIBLE_PAUSE =
-      "If clients get HTTP 429 errors, the snapshot was taken while 'recover' had paused client requests. The restore brought back the rate limit quotas that block them. To reset those quotas, run:\n  "
+      "Only if clients get HTTP 429 errors: the snapshot may contain temporary rate limit quotas from an earlier 'recover' or 'undo' run. To reset them, run:\n  "
           + CommandContext.program()
           + " end-pause";
 
@@ -38,7 +38,7 @@ final class NextSteps {
   /** Returns how to undo the restore. */
   static String undo(ClusterComparison comparison, String backup) {
     if (comparison.target().contents().isEmpty()) {
-      return ("This cluster is new, so there is nothing to roll back to: it has only the default mounts and policies. The CLI backed it up anyway, to %s")
+      return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(backup);
     }
     // The data of another cluster will hide that the backup was taken from this one.
@@ -60,10 +60,8 @@ final class NextSteps {
     String limit =
         comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
-            : begin.truncatedTo(ChronoUnit.SECONDS).toString();
-    return ("If you restored the wrong snapshot, run 'vault-snapshot list' and choose one from"
-            + " before %s. Don't use 'newest': the next backup will contain the data you just"
-            + " restored.")
+            : "this restore began (" + begin.truncatedTo(ChronoUnit.SECONDS) + ")";
+    return "If you restored the wrong snapshot, restore again with one from before %s. 'vault-snapshot list' shows them. Don't use 'newest', which by then may be a backup of the wrong data."
         .formatted(limit);
   }
 
@@ -177,9 +175,15 @@ final class NextSteps {
     if (result.pause().equals(PauseState.NONE)) {
       return "";
     }
-    return (result.pause().equals(PauseState.UNKNOWN)
-            ? "The cluster is rejecting requests. The snapshot may contain the rate limit quotas that 'recover' uses to pause client requests. "
-            : "The restore paused client requests, because the snapshot was taken while 'recover' was blocking them with rate limit quotas. ")
+    if (result.pause().equals(PauseState.UNKNOWN)) {
+      return "The cluster is rejecting requests, possibly because the snapshot contains temporary rate limit quotas from an earlier 'recover' or 'undo' run. To reset them, wait until a node is active, log in as an administrator and run: "
+          + CommandContext.program()
+          + " end-pause\n";
+    }
+    if (result.pause().equals(new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of()))) {
+      return "The CLI reset the temporary rate limit quotas that an earlier 'recover' or 'undo' run left in the snapshot. They no longer block clients, and need no action from you.\n";
+    }
+    return "The snapshot contains temporary rate limit quotas that an earlier 'recover' or 'undo' run used to pause client requests. "
         + StageTexts.state(result.pause(), plan.target().program())
         + "\n";
   }
@@ -192,7 +196,7 @@ final class NextSteps {
             ? " If a node was down during the restore, start it, let it catch up, and then restart it."
             : "")
         + (nodes.stream().anyMatch(Node::sharesAddress)
-            ? " Replace PORT with the port of the node's own listener. Don't use the shared"
+            ? " Replace PORT with the node's API port (usually 8200). Don't use the shared"
                 + " api_addr, because the load balancer may route to a different node."
             : "")
         + nodes.stream()

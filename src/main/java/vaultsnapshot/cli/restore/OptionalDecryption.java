@@ -87,7 +87,7 @@ final class OptionalDecryption implements AutoCloseable {
     }
     if (seal.hasEnteredKeys()) {
       context.print(
-          "Enter the keys that decrypt the snapshot to see how the restore affects your databases, encrypted data and clients. To skip these checks, press Enter.");
+          "Optional: if you enter the snapshot's keys, the plan also shows how the restore affects your databases, encrypted data and clients. To skip this, press Enter.");
     }
     return checks.attempt(() -> unseal(sealed.get()));
   }
