@@ -62,9 +62,9 @@ final class ProblemTexts {
       case PLUGINS_UNREADABLE ->
           "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
       case QUOTA_FROM_PAUSE ->
-          "The snapshot was taken while 'recover' or 'undo' had lowered the rate limit quotas to block client requests, so it doesn't contain your real limits. Choose another snapshot.";
+          "This snapshot doesn't have your real rate limits: it was taken while an earlier 'recover' or 'undo' had temporarily lowered them. Recover the quotas from another snapshot.";
       case QUOTA_MOUNT_MOVED ->
-          "The snapshot has an outdated path for this quota (%s), because the mount was moved before the snapshot was taken. Create a placeholder quota with the same name, the mount's current path and a high rate. Then retry with --overwrite to recover the other settings."
+          "Can't tell which mount this quota belongs to: the snapshot has only the path that the mount had before it was moved (%s). Create the quota yourself, with the same name, the mount's current path and any high rate. Then retry with --overwrite to recover its original rate and other settings."
               .formatted(note.paths());
       case NEEDS_OPENBAO -> "Only OpenBao has workflows.";
       case NEEDS_EXACT ->
@@ -79,7 +79,7 @@ final class ProblemTexts {
           "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, use 'recover' with --to."
               .formatted(note.values());
       case ACCOUNT_KEPT ->
-          "Not reverted: %s. The snapshot's settings may not work with this item's current password or key, which is kept by default. To revert both settings and credentials, run:%s"
+          "Not reverted: %s. This item keeps its current password or key, which may not work with the old settings. To revert both the settings and the password or key, run:%s"
               .formatted(
                   note.values(),
                   note.suggest().recover(note.item(), "--overwrite --old-credentials"));
@@ -106,13 +106,13 @@ final class ProblemTexts {
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
-          "This item's alias now belongs to %s. That entity isn't deleted automatically, because you excluded it or someone disabled or edited it. To free the alias, write down that entity's settings and delete it. Then retry, and apply those settings to the recovered entity."
+          "This item's alias can't be recovered, because %1$s now has a conflicting alias. Delete the conflicting alias, then retry. Settings on %1$s don't carry over: if it was disabled or edited, do the same to the recovered item."
               .formatted(note.paths());
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
               .formatted(note.paths());
       case BREAKS_REFERENCE ->
-          "Recovering this item alone would replace a working reference with an ID that no longer exists. To bring that ID back in the same run, also recover %s %s."
+          "Recovering this item alone would break it: the snapshot's version refers to %1$s by an ID that no longer exists. In the same command, also recover %1$s %2$s."
               .formatted(note.paths(), withOldId(note));
       case DEAD_REFERENCE ->
           "This item refers to %s by an ID that no longer exists, so the reference won't work. Recover the referenced item %s."
@@ -157,7 +157,7 @@ final class ProblemTexts {
   }
 
   private static String kvCommands(NoteText note) {
-    return "You may not need the snapshot: Vault still holds version %s, which predates the snapshot. Its value wasn't compared with the snapshot's. To make that version current, run:%s%s"
+    return "Vault still holds version %s of this secret, written before the snapshot was taken. To use that version instead of the snapshot, run the following, then check the value (it wasn't compared with the snapshot's):%s%s"
         .formatted(
             note.value(0),
             Boolean.parseBoolean(note.value(1))

@@ -16,7 +16,7 @@ final class ReasonTexts {
       case EDITED_LATER ->
           "edited again after the second snapshot, so it keeps its current " + note.values();
       case EDITED_BESIDE ->
-          "that later edit changed %s; reverting only some of the item's settings could be unsafe"
+          "the later edit changed %s, and mixing that edit with the old settings could be unsafe"
               .formatted(note.values());
       case DELETED_LATER -> "someone deleted it after the second snapshot";
       case CREATED_AGAIN -> "a new item with this name was created after the second snapshot";
@@ -25,16 +25,16 @@ final class ReasonTexts {
       case ENGINE_DISABLED -> "its mount was disabled after the second snapshot";
       case ENGINE_ELSEWHERE -> "its mount %s is now in another namespace".formatted(note.paths());
       case NOT_COMPARED ->
-          "can't be checked for edits made after the incident, because the second snapshot has its mount in another namespace";
+          "reverting it could overwrite later edits, which can't be detected because its mount was in another namespace at the time of the second snapshot";
       case BOUND_TO_PASSWORD ->
           "keeps its current %s, because its password or key has changed too and may not work with the old settings"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
-          "keeps its current policies, because the old ones could grant unintended access while these settings differ from the first snapshot: "
-              + note.values();
+          "keeps its current policies: combining the old policies with its changed settings (%s) could grant unintended access"
+              .formatted(note.values());
       case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
-          "version %s, which had the old value, was destroyed after the second snapshot"
+          "reverting it would bring back the value of version %s, which someone destroyed after the second snapshot"
               .formatted(note.values());
       case TRIMMED ->
           "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
@@ -53,7 +53,7 @@ final class ReasonTexts {
               .formatted(
                   note.suggest().path(note.other()), isEntity(note.other()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
-          "unrecognized storage entry, so the CLI can't tell whether the change is damage or routine, such as a password rotation";
+          "the CLI doesn't recognize this kind of storage entry, so it can't tell whether reverting it is safe (it could bring back an outdated password, for example)";
       case AUDIT_DEVICE ->
           "A broken audit device can block all requests, so audit devices are never recovered automatically. Run 'vault audit enable' with the options from your own configuration.";
       case NAMESPACE_DELETED ->
@@ -78,15 +78,15 @@ final class ReasonTexts {
                       note.unquoted(),
                       note.isUndo()
                           ? "add --old-credentials " + note.ownPath()
-                          : "pass its path as an argument, with --overwrite --old-credentials");
+                          : "run 'recover' with: " + note.ownPath() + " --overwrite --old-credentials");
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);
       case LINK_LEFT_OUT ->
-          "its link to %s isn't recovered, because that item no longer exists or is excluded"
+          "won't be associated with %s again, because that path no longer exists or you excluded it"
               .formatted(note.paths());
       case LINKED_TO_COPY ->
-          "the membership goes to the recreated %s, whose settings and aliases match the deleted original's; if that is a different user or group, exclude its path"
+          "%s was deleted and recreated with the same settings and aliases, so it gets the original's group membership; if it is really a different user or group, skip it with --exclude"
               .formatted(note.paths());
       case ALREADY_DELETED ->
           "was already soft-deleted in the snapshot; to get it anyway, pass its exact path to 'recover'";
@@ -108,13 +108,13 @@ final class ReasonTexts {
     for (NoteText note : reasons) {
       if (note.note().code() instanceof Reason reason && reason.kind() == Reason.Kind.CONFLICT) {
         FullPath path = reason == Reason.LINK_TO_NAMESAKE ? note.other() : note.item();
-        String when =
+        String caveat =
             note.suggest().hasChangesBelow(path)
-                ? "first revert the paths under it (--exclude skips them too), then "
+                ? " and skip the paths under it too (if you need those reverted, do that first)"
                 : "";
         String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
-        accepts.add("To %s, %sadd: --exclude %s".formatted(goal, when, note.suggest().path(path)));
+        accepts.add("To %s%s, add: --exclude %s".formatted(goal, caveat, note.suggest().path(path)));
       }
     }
     return Stream.concat(reverts.stream(), accepts.stream()).toList();

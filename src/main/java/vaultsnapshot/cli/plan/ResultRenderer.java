@@ -194,7 +194,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     long versions = countRemaining(Reason.REMOVED_VERSIONS);
     return (credentials == 0
             ? ""
-            : " This command keeps the current credentials of %s, because the snapshot's may be invalid or compromised. The plan shows how to revert them anyway."
+            : " Vault keeps the current credentials of %s, because the old credentials may no longer work or may have leaked. If you do want the old ones, see the plan above."
                 .formatted(Amounts.count(credentials, "item")))
         + (versions == 0
             ? ""

@@ -10,13 +10,13 @@ final class SideEffectTexts {
     return switch (code) {
       case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
-      case KEEPS_VERSION -> "version %s stays in its history".formatted(note.values());
+      case KEEPS_VERSION -> "current version %s stays in its history".formatted(note.values());
       case DESTROYS_VERSIONS ->
           "the next write will destroy older versions that exceed the snapshot's max_versions";
       case EVICTS_VERSIONS ->
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();
-      case DELETED_AFTER -> "Vault will delete the new version after " + note.values();
+      case DELETED_AFTER -> "delete_version_after will delete the recovered version in " + note.values();
       case REPLACES_EXPIRING_VERSION ->
           "writes a new version, because the current one is scheduled for deletion";
       case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
@@ -31,7 +31,7 @@ final class SideEffectTexts {
       case EXPIRES_AT -> "expires at " + note.values();
       case UNAUTHENTICATED -> "this workflow can be run without a token";
       case RESETS_TO_DEFAULTS -> "resets the settings to their defaults";
-      case REPLACES_DEFAULTS -> "replaces the current default settings";
+      case REPLACES_DEFAULTS -> "replaces Vault's defaults with the snapshot's settings";
       case UNRECOGNIZED_RECORD ->
           "unrecognized storage entry; recovering it could make a used one-time credential valid again";
       case WITH_SECRET_IDS ->
@@ -54,7 +54,7 @@ final class SideEffectTexts {
       case NEW_ID -> "gets a new ID";
       case TAKES_ALIAS -> "takes its alias back from the auto-created entity " + note.values();
       case DELETES_LOGIN_ENTITY ->
-          "deletes %s, whose tokens stop working; Vault auto-created that entity for this entity's alias"
+          "deletes the duplicate %s, which Vault created at a login; the duplicate's tokens stop working"
               .formatted(note.values());
       case DELETES_ENTITY -> "deletes the current entity with this name, whose tokens stop working";
       case DELETES_GROUP ->
@@ -64,7 +64,7 @@ final class SideEffectTexts {
       case REGAINS_SUBGROUPS -> "regains subgroups: " + note.values();
       case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";
       case MATCHED_BY_NAME ->
-          "%s is matched by name only, because the snapshot is from another cluster"
+          "%s gets the group membership based on its name alone, because the snapshot is from another cluster"
               .formatted(note.paths());
       case WHOLE_MOUNT -> "entire %s mount".formatted(note.values());
       case WITH_ITEMS -> "includes " + note.values();
@@ -77,11 +77,11 @@ final class SideEffectTexts {
           "revokes its leases and tokens"
               + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
       case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
-      case REATTACHES_QUOTA -> "the quota will apply to its original mount again";
+      case REATTACHES_QUOTA -> "this quota has stopped limiting its original mount, and will be reattached to it";
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->
-          "rotates the passwords of the library set's recovered accounts by checking them in";
+          "checks in its recovered service accounts, which rotates their passwords";
     };
   }
 }

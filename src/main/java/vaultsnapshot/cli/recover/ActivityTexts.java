@@ -23,7 +23,7 @@ final class ActivityTexts {
     }
     if (!activity.revoking().isEmpty()) {
       lines.add(
-          "Vault will revoke some leases of %s a second time: they expired during the downtime, and the recovery put them back in Vault's storage. If a role's revocation_statements fail because the user is already gone, remove the lease with 'lease revoke -force -prefix'."
+          "Some leases of %s expired during the downtime, and Vault will revoke them a second time. You only need to act if that fails, as custom revocation_statements can when the user is already gone. In that case, remove the lease with 'vault lease revoke -force -prefix LEASE_ID'."
               .formatted(Printable.line(String.join(", ", activity.revoking()))));
     }
     return lines;
@@ -35,7 +35,7 @@ final class ActivityTexts {
     if (activity.unknownWrites() != 0) {
       items.add(
           Amounts.count(activity.unknownWrites(), "write")
-              + " of unknown origin (the Raft index advanced), caused by clients or by expiring tokens or leases");
+              + " to Vault's storage, by a client or by an expiring token or lease");
     }
     return String.join("", items.stream().map(item -> "\n  " + Printable.line(item)).toList());
   }

@@ -29,15 +29,15 @@ import vaultsnapshot.recovery.cluster.PauseState;
 public final class EndPauseCommand implements Callable<Integer> {
   private static final String WAY_OUT =
       """
-      A rate limit quota blocks this command too (429). The quota lets one request through from each client address. Use that request to delete the quota:
+      Can't unblock clients: the rate limit quota that blocks them blocks this command too (HTTP 429). Vault accepts only the first request from each IP address, so delete the quota from a machine that hasn't contacted Vault since the downtime began:
         vault delete %s
-      Run that on a machine that has sent no request since the pause began, or as the first request after a restart of the node. If the cluster had its own global quota before the pause, put that quota's name in the command instead. Then run 'vault-snapshot end-pause' again.\
+      If you already had a global rate limit quota, use its name in that command instead. If you have no such machine, restart the node and send the command as your first request. Then run 'vault-snapshot end-pause' again.\
       """
           .formatted(ClientPause.ADDED_LIMIT);
 
   private static final String OLD_LIMITS =
       """
-      Couldn't reset rate_limit_exempt_paths in sys/quotas/config to its original value, because the cluster no longer stores that value. You can recover it and all original rates from a snapshot. This overwrites any quota changes made after that snapshot:
+      Your original rate_limit_exempt_paths (in sys/quotas/config) couldn't be put back, because the saved copy is gone. To recover that setting and your original rate limits from a snapshot, run this command, which overwrites any quota changes made since that snapshot:
         vault-snapshot recover sys/quotas/ --overwrite --snapshot SNAPSHOT
       For SNAPSHOT, use a backup from before the pause, or the file *-before-restore.snap in the directory where the interrupted command ran.\
       """;
@@ -92,10 +92,10 @@ public final class EndPauseCommand implements Callable<Integer> {
       context.print(OLD_LIMITS);
     }
     context.print(
-        "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with --dry-run."
-            + (openBao
-                ? " If the data was recovered, restart and unseal each standby so that it sees the data."
-                : ""));
+        (openBao
+                ? "Restart and unseal the standbys now, one at a time, so that they don't serve stale data. "
+                : "")
+            + "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with --dry-run: it lists any changes that are still needed.");
     return state.mayBePaused() || !state.openedLimits().isEmpty()
         ? ExitCode.FAILED
         : ExitCode.SUCCESS;
