@@ -39,7 +39,7 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
     printCount(
         context,
         entries.unencrypted(),
-        "skipped, as expected: data that the server reads before it is unsealed, such as the seal's settings");
+        "skipped, as expected: startup data outside Vault's encryption barrier, such as the seal's settings");
     context.print(verdict());
   }
 
@@ -54,6 +54,6 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
         + (entries.locked() == 0
             ? "the whole snapshot."
             : "everything except the namespaces that have their own unseal keys.")
-        + (authentic ? "" : " However, the snapshot wasn't checked for tampering.");
+        + (authentic ? "" : " The snapshot wasn't checked for tampering, so use it only if you trust its source.");
   }
 }

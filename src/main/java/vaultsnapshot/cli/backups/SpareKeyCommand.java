@@ -38,13 +38,13 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 @Command(
     name = "spare-key",
     mixinStandardHelpOptions = true,
-    header = "Let recovery keys decrypt snapshots if the KMS key is lost.",
+    header = "Back up the root key now, in case you lose the KMS unseal key.",
     footer = {
       "  vault-snapshot spare-key",
       "  vault-snapshot spare-key backup.snap --spare-key spare.json"
     },
     description =
-        "Creates a spare key for a cluster that auto-unseals with AWS KMS. A spare key is a copy of the root key, encrypted with the recovery keys. Run this while KMS still works: it reads a snapshot, prompts for the recovery keys, and stores the spare key under the cluster's S3 prefix. After each rekey, take a backup and run this command again.")
+        "If a cluster auto-unseals with AWS KMS, losing the KMS key makes its snapshots unreadable, even with the recovery keys. A spare key prevents that: it is a copy of Vault's root key that the recovery keys can decrypt. Create it while KMS still works. This command reads a snapshot, prompts for the recovery keys, and stores the spare key under the cluster's S3 prefix. After each rekey, take a backup and run this command again.")
 public final class SpareKeyCommand implements Callable<Integer> {
   private final CommandContext context;
 
@@ -121,7 +121,7 @@ public final class SpareKeyCommand implements Callable<Integer> {
     A spare key changes who can read this cluster's secrets:
       - Anyone with %d of the recovery keys, a snapshot and the spare key can decrypt every secret without KMS.
       - This can't be undone: that person can extract the root key, which also decrypts later snapshots.
-      - If the root key is ever extracted, protect new data: run 'vault operator rotate' and rekey the root key. Each existing secret stays readable with the old keys until you rewrite it.
+      - If the root key ever leaks, run 'vault operator rotate' and rekey the root key. That protects only data written afterwards, so change your existing secrets too.
       - A spare key replaces only the auto-unseal KMS key. It doesn't help if the bucket's KMS key is lost.
     The spare key will match the cluster's keys as of %s. If you have rekeyed since then, take a backup first.
     To create it, enter the recovery keys. To cancel, press Ctrl-C.\

@@ -78,8 +78,8 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--without-kms",
       description =
-          "With --decrypt, simulate losing the KMS key: use only a spare key and the"
-              + " recovery keys.")
+          "With --decrypt, simulate losing the KMS key: use only the recovery keys"
+              + " and the root key backup from 'spare-key'.")
   private boolean withoutKms;
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();

@@ -100,7 +100,7 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
   }
 
   private String uncovered(UncoveredTime time, String typedFrom) {
-    return "This diff ends at the last snapshot before the time you asked for, so it doesn't cover the time from %s to %s. %s, run:\n  %s diff %s%s%s%s"
+    return "This diff doesn't cover the time from %s to %s, because no snapshot was taken at exactly the end time that you asked for. %s, run:\n  %s diff %s%s%s%s"
         .formatted(
             time.snapshotTime(),
             time.asked(),
@@ -285,11 +285,11 @@ record DiffTexts(CommandContext context, Scope scope, boolean json, boolean patc
     }
     if (diff.paused()) {
       notes.add(
-          "Rate limit quotas aren't compared, because one snapshot was taken while 'recover' had temporarily lowered them to block client requests.");
+          "Rate limit quotas aren't compared: one snapshot has temporary quota values from a 'recover' or 'undo' that was running at the time.");
     }
     if (!diff.coreRecords().isEmpty()) {
       notes.add(
-          "These internal storage entries differ: "
+          "For information, these entries that Vault manages itself also differ: "
               + Printable.line(someOf(diff.coreRecords(), ", ")));
     }
     return notes;

@@ -129,7 +129,8 @@ public final class OpenCommand implements Callable<Integer> {
       throw new InvalidInputException(
           "Invalid arguments",
           (record && command.isEmpty() ? "--record needs a command to run as the test, so " : "")
-              + "put the command after --, for example: open newest -- vault kv get a/b");
+              + "put the command after --, for example: open %snewest -- vault kv get a/b"
+                  .formatted(record ? "--record " : ""));
     }
     argument = SnapshotArgument.required(words.stream().limit(before).findFirst(), option);
   }
@@ -168,7 +169,7 @@ public final class OpenCommand implements Callable<Integer> {
               server.load(source, ServerVersion.of(source).reporting(reported), deadline);
           RestoreTexts.report(report, Folding.NONE).lines().forEach(context::note);
           context.note(
-              "Any user on this machine can log in to the temporary server with the snapshot's passwords, secret IDs and root tokens, including those that were later deleted from your cluster.");
+              "Any user on this machine can log in to the temporary server if they know a password, secret ID or root token from the time of the snapshot, even one that you have since revoked.");
           String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
           context.note(
               selected.title() + time + " is open. Nothing that you do here changes your cluster.");

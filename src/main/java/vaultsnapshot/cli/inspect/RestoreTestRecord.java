@@ -45,8 +45,8 @@ final class RestoreTestRecord {
     if (SnapshotFile.find(snapshot).isPresent()
         || CatalogConnection.foreignKey(snapshot).isPresent()) {
       throw new InvalidInputException(
-          "--record requires a snapshot under a cluster's S3 prefix. Testing a local file or"
-              + " another tool's snapshot doesn't validate the stored backups");
+          "--record requires a snapshot under a cluster's S3 prefix. Choose one from"
+              + " 'vault-snapshot list', or omit --record to test a local file or another tool's snapshot");
     }
     try (CatalogConnection store = CatalogConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, store.settings().cluster());

@@ -8,10 +8,10 @@ final class OmissionTexts {
 
   static String of(Omission code, NoteText note) {
     return switch (code) {
-      case ADDED -> "created after the first snapshot";
+      case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          "not compared with the snapshot, because recovering it needs downtime; to include it, pass its exact path (for item types that the CLI recognizes, --exact also works)";
+          "not compared with the snapshot; if you need it recovered, run 'recover' with the item's full path (needs brief downtime)";
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(note.values());
@@ -24,12 +24,12 @@ final class OmissionTexts {
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
       case NEWER_KEY_VERSIONS -> "recovered without any key versions created after the snapshot";
       case UNCHECKED_REFERENCE ->
-          "its reference to %s may be broken; your token can't check that ID"
+          "its reference to %s may be broken; check that the item still has its original ID, which your token can't read"
               .formatted(note.paths());
       case ID_OF_COPY ->
           "was recreated after the snapshot, and keeps its new ID; add --exact --overwrite to recover the original ID";
       case ID_IN_OTHER_CLUSTER ->
-          "keeps its current ID; it is matched by name only, because the snapshot is from another cluster";
+          "keeps its current ID instead of the snapshot's, because the snapshot is from another cluster";
       case ALIAS_IDS ->
           "its alias IDs will differ from the snapshot's; add --exact --overwrite to recover the original IDs";
       case MFA_SECRETS -> "the entity's deleted MFA secrets, if any, are not recovered";
