@@ -108,7 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--confirm",
       paramLabel = "HOST",
       description =
-          "Confirm without a prompt. HOST is the cluster's host name. If the cluster is empty or the snapshot is its own, the value of CLUSTER_NAME also works.")
+          "Confirm without a prompt. HOST is the cluster's host name. The value of CLUSTER_NAME also works if the snapshot is from this cluster, or if the cluster is empty.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(names = "--dry-run", description = "Show the plan without changing anything.")
@@ -117,7 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--decrypt",
       description =
-          "Decrypt the snapshot to show the restore's impact in the plan, even with --confirm or in a script. Reads the unseal keys from standard input.")
+          "Decrypt the snapshot, so that the plan shows what the restore will change. Reads the unseal keys from standard input. Only needed with --confirm or in a script.")
   private boolean decrypt;
 
   @Option(

@@ -126,7 +126,7 @@ public final class RestoreTexts {
         + (check.unchecked().isEmpty()
             ? ""
             : ("The secrets engines and auth methods%s weren't checked, because your token"
-                    + " can't list them after the restore.\n")
+                    + " can't list them after the restore. Check that they work.\n")
                 .formatted(where));
   }
 
@@ -142,8 +142,7 @@ public final class RestoreTexts {
         + row("", advice)
         + (check.complete()
             ? ""
-            : "Not all policies were checked, because your token can't read them after the"
-                + " restore.\n");
+            : "Not all policies were checked for syntax errors, because your token can't read them after the restore.\n");
   }
 
   private static String kind(RestorePlan plan) {
@@ -215,7 +214,7 @@ public final class RestoreTexts {
             : "")
         + (review.consequences().isPresent()
             ? ""
-            : "\nThis plan can't show which tokens and leases will be restored as expired, even if clients renewed them. Vault revokes those right away, which deletes their database and cloud users.")
+            : "\nThis plan can't show which tokens and leases will expire right after the restore. Renewals since the snapshot are lost, so Vault revokes any that are past their old expiry time, and deletes their database and cloud users.")
         + "\n"
         + reason;
   }
@@ -252,8 +251,7 @@ public final class RestoreTexts {
     if (shared.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
       return "";
     }
-    return "These nodes share one api_addr, so the CLI can't unseal them individually."
-        + " If they seal themselves during the restore, unseal each at its own address: "
+    return "These nodes share one api_addr, so the CLI can't unseal them individually. If any are sealed after the restore, connect directly to each one's API port (not its Raft port) and unseal it. Nodes: "
         + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
   }
 
@@ -262,7 +260,7 @@ public final class RestoreTexts {
    */
   private static String undecided(RestorePlan plan) {
     return plan.comparison().needsDecision(plan.oldCluster())
-        ? "Without --copy, this is a move, which can break the source cluster's clients. This cluster takes over the snapshot's leases and static roles, so it will rotate the roles' passwords, and delete database and cloud users as their leases expire.\nIf the source cluster is still running, add --copy. Otherwise, add --move."
+        ? "Without --copy, this restore can break the source cluster's clients: this cluster will rotate the passwords of the snapshot's static roles, and delete database and cloud users as the snapshot's leases expire.\nIf the source cluster is still running, add --copy. Otherwise, add --move."
         : "";
   }
 
@@ -279,7 +277,7 @@ public final class RestoreTexts {
     }
     String nodes = String.join(", ", comparison.meta().nodes());
     if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
-      return ("The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. Otherwise, you are restoring into a different cluster (one is a clone of the other). Check VAULT_ADDR.")
+      return ("The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot.")
           .formatted(nodes);
     }
     if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
@@ -302,7 +300,7 @@ public final class RestoreTexts {
       return comparison.source() != ClusterComparison.Source.TARGET
               && !comparison.target().openBao()
               && comparison.target().addresses().size() > 1
-          ? "Unless you use --copy, stop the source cluster's nodes first. If they are running, this cluster's standbys will contact them, be rejected as non-members, and then leave this cluster."
+          ? "Unless you use --copy, stop the source cluster's nodes first. Otherwise, this cluster's standbys will connect to those nodes after the restore, and drop out of this cluster."
           : "";
     }
     return comparison.target().plugins().isKnown()
@@ -377,10 +375,10 @@ public final class RestoreTexts {
           case OTHER_NODES -> "The snapshot was taken on other nodes.";
           case TARGET ->
               copy
-                  ? "The snapshot lists the same Raft nodes as this cluster."
-                  : "The cluster's keys, seal or product (Vault or OpenBao) may have changed since the snapshot, for example in a rekey or a restore.";
+                  ? "Preparing to restore as a copy."
+                  : "The snapshot may predate a rekey, a seal change, a restore or a migration between Vault and OpenBao.";
         };
     return why
-        + " The CLI will re-encrypt a temporary copy of the snapshot, so that this cluster keeps its current seal and any root tokens. This requires the keys for both the snapshot's seal and the cluster's.";
+        + " This cluster keeps its current seal and any root tokens. To re-encrypt the data for this cluster, the CLI needs the unseal keys (or access to the auto-unseal key) of both the snapshot and the cluster.";
   }
 }

@@ -21,7 +21,7 @@ public final class StageTexts {
           "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
               + END;
       case REPEATING ->
-          "Data may have changed even though client requests were paused. Starting over with a new snapshot of the cluster, so that no write is lost.";
+          "Vault may have written data during the pause. Starting over automatically with the cluster's latest data, so that no write is lost.";
       case SENDING -> "Restoring. Don't interrupt this.";
       case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
       case STILL_APPLYING ->
@@ -43,7 +43,7 @@ public final class StageTexts {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
       case UNCLEAR ->
-          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log before you run the command again: that line means that the node began to replace its data.";
+          "It is unclear whether the cluster was changed. Look for 'applying snapshot' in the node's log. If this run logged that line, the node began to replace its data, so let it finish and check the data before you run the command again.";
       case ACCEPTED ->
           "The node accepted the snapshot and continues to apply it, even though this command has stopped. The node's log shows when it is done.";
       case APPLIED -> "The cluster has the restored data.";
@@ -53,14 +53,14 @@ public final class StageTexts {
   /** Says whether the clients are paused, and how to end that. */
   public static String state(PauseState state, String program) {
     if (!state.stuckLimits().isEmpty()) {
-      return "Client requests are still paused, because these rate limit quotas couldn't be reset. Run the commands below to show and delete each quota, and recreate those that existed before the pause. Then check rate_limit_exempt_paths in sys/quotas/config."
+      return "Client requests are still paused, because these rate limit quotas couldn't be reset. Run the commands below to show and delete each quota, and recreate those that existed before the pause. Then make sure that rate_limit_exempt_paths in sys/quotas/config is back to its value from before the pause."
           + state.stuckLimits().stream()
               .map(Printable::shellWord)
               .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
               .collect(Collectors.joining());
     }
     if (!state.openedLimits().isEmpty()) {
-      return "The pause of client requests has ended. These rate limit quotas have no effect until you set their rates again. The CLI changed them to block requests during the pause, and no longer has their original rates:"
+      return "The pause of client requests has ended. The pause overwrote the rates of these rate limit quotas, and the original values are lost. The quotas have no effect until you set their rates again:"
           + state.openedLimits().stream()
               .map(path -> "\n  " + Printable.shellWord(path))
               .collect(Collectors.joining());
@@ -69,7 +69,7 @@ public final class StageTexts {
       case NOT_PAUSED -> "Client requests were not paused.";
       case PAUSE_ENDED -> "The pause of client requests has ended.";
       case MAY_BE_PAUSED ->
-          "Client requests may still be paused, which means that Vault rejects them. When a node is active, log in as an administrator and run: "
+          "Client requests may still be paused (rejected with HTTP 429). When a node is active, log in as an administrator and run: "
               + END;
     };
   }

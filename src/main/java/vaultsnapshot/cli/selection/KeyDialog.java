@@ -58,9 +58,9 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) -> "Decrypting with " + Printable.line(name);
       case UnsealNotice.HasTwoKeys _ ->
-          "The snapshot's checksums and its data are sealed with different keys. This can happen after a change of the cluster's seal key. Check that both keys are, or were, your cluster's seal keys. If you don't recognize one, the snapshot has been tampered with, so don't use it.";
+          "Parts of this snapshot are sealed with different keys, which can happen after a seal key change. Check that your cluster has used both keys. If it hasn't, the snapshot has been tampered with, so don't use it.";
       case UnsealNotice.NotChecked(Seal seal) ->
-          "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Check that your cluster has used that seal and key. If it never has, the snapshot has been tampered with."
+          "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Don't trust the snapshot unless you recognize this as a seal key that your cluster has used."
               .formatted(
                   Printable.line(seal.type()),
                   seal.keyId().isEmpty() ? "" : ", key '" + Printable.line(seal.keyId()) + "'");
@@ -74,13 +74,13 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Using a spare key for the snapshot %s. A spare key decrypts with the recovery keys instead of KMS. Without KMS, the snapshot can't be checked for tampering.%s"
+          "Using a spare key for the snapshot %s. The spare key was saved earlier by 'vault-snapshot spare-key' as a fallback for KMS, and you unlock it with recovery keys. Without KMS, the snapshot can't be checked for tampering.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
-          "Decrypted this snapshot with a spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
+          "Decrypted this snapshot with a spare key (your fallback for KMS), unlocked by the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
               + describeStoring(source);
       case UnsealNotice.RecoveryKeysReplaced(String times) ->
-          "The cluster's recovery keys may have been replaced by a rekey. Enter the recovery keys that were valid when a spare key was created (%s), because a spare key works only with those. If KMS still works, run 'vault-snapshot spare-key' to create a spare key for the current recovery keys."
+          "Enter the recovery keys that were valid when a spare key was created (%s). They may differ from the current ones, because the cluster appears to have been rekeyed. To use the current keys in future, run 'vault-snapshot spare-key' again, which requires a working KMS key."
               .formatted(times);
     };
   }

@@ -84,7 +84,7 @@ public record KeyPrompt(CommandContext context, KeyRequest request) {
           if (terminal) {
             context.note(
                 keys.mayNeedMore()
-                    ? "The recovery keys entered so far don't decrypt the snapshot. Enter another one: at least one spare key was created with a higher recovery key threshold."
+                    ? "The recovery keys entered so far don't decrypt the snapshot, but you may not have reached their threshold yet. Enter another one."
                     : message);
           } else if (keys.mayNeedMore()) {
             tried = withoutPeriod(message) + ". ";

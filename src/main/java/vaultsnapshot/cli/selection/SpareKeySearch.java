@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
  */
 record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implements SpareKeySource {
   private static final String ADVICE =
-      "If you saved a file with 'vault-snapshot spare-key', add --spare-key FILE to decrypt with recovery keys instead of KMS.";
+      "If you saved a file with 'vault-snapshot spare-key' while KMS still worked, add --spare-key FILE. That file and your recovery keys can decrypt the snapshot without KMS.";
 
   /** Reads the file at once, so that a mistake shows before any download. */
   static SpareKeySearch of(CommandContext context, Optional<Path> file)

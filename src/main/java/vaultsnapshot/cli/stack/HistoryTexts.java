@@ -39,7 +39,7 @@ final class HistoryTexts {
     List<String> parts = new ArrayList<>();
     for (History history : histories) {
       parts.add(
-          "%s, from %s to %s in UTC, with MaxAgeHours=%s"
+          "%s, from %s to %s in UTC. Backups count as overdue after %s h (MaxAgeHours)."
               .formatted(
                   Printable.line(history.cluster()),
                   history.days().getFirst().date(),

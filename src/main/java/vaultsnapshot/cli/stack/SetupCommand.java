@@ -245,7 +245,7 @@ public final class SetupCommand implements Callable<Integer> {
             table.text().indent(2),
             plan.nodes().isEmpty()
                 ? ""
-                : "\nThe cluster's nodes advertise these addresses, which aren't in VAULT_ADDR: "
+                : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
                     + SetupPlan.join(plan.nodes()));
   }
 
