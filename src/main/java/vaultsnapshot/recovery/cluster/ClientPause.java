@@ -131,7 +131,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     }
     if (pause.isPresent()) {
       throw new ExplainedException(
-          "Client requests are still paused (Vault is rejecting them) by an earlier 'recover' or 'undo' that %s started at %s. Nothing was changed by this run. If the earlier command is still running, wait for it to finish. Otherwise, run: vault-snapshot end-pause"
+          "Vault is rejecting client requests, because they were paused by another 'recover' or 'undo', which %s started at %s. Nothing was changed by this run. If the other command is still running, wait for it to finish. Otherwise, resume client requests with: vault-snapshot end-pause"
               .formatted(pause.get().by(), pause.get().since()));
     }
   }
@@ -147,7 +147,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // The restore notices its end by a mark in the cubbyhole.
     if (Json.text(token, "type").equals(Optional.of("batch"))) {
       throw new ExplainedException(
-          "Your token is a batch token, but this command needs a service token. Log in with a role or user whose token_type is 'service'. The command uses the token's cubbyhole to detect when Vault has applied the data, and a batch token has no cubbyhole.");
+          "Your token is a batch token, but this command needs a service token. Log in with a role or user whose token_type is 'service'.");
     }
     TokenStatus status = TokenStatus.read(token);
     if (status.isLimited()
@@ -190,7 +190,7 @@ public record ClientPause(String by, String since, Optional<RateLimits> own) {
     // Vault 1.5 ignores the exempt paths. A lowered limit would then lock out this command too.
     if (storedIn(readConfig(api)).filter(this::isSame).isEmpty()) {
       throw new ExplainedException(
-          "Client requests can't be paused, because the server ignored rate_limit_exempt_paths in %s, as Vault 1.5 does. This command blocks clients with a rate limit, and would block itself without that setting. Upgrade Vault."
+          "This command must pause client requests, but the server doesn't support a setting that the pause requires: rate_limit_exempt_paths in %s. Upgrade Vault to a version later than 1.5."
               .formatted(RateLimits.CONFIG));
     }
     for (Map.Entry<String, JsonObject> limit : PauseLimits.raised(own.orElseThrow()).entrySet()) {

@@ -70,8 +70,8 @@ public record ClusterContents(
     String known =
         names.entrySet().stream()
             .filter(kind -> !kind.getValue().isEmpty())
-            .map(kind -> kind.getKey() + " " + shorten(kind.getValue()))
-            .collect(Collectors.joining("; "));
+            .map(kind -> "%s (%s)".formatted(kind.getKey(), shorten(kind.getValue())))
+            .collect(Collectors.joining(", "));
     if (known.isEmpty()) {
       return complete
           ? "only the default mounts and policies"

@@ -89,7 +89,7 @@ enum Format {
           + " file, or use another snapshot."),
   AFTER_TEXT(
       Format.TEXT + "++(?=\\x1f\\x8b\\x08)",
-      "program output with extra text at the start",
+      "a file with extra text at the start",
       Kind.PACKED),
   // PowerShell writes UTF-16, which has a zero after each of these characters.
   BASE64(

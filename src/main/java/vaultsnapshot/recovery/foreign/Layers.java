@@ -84,7 +84,8 @@ record Layers(String newFolder) {
         throw failure;
       }
       return Diagnosis.withoutCommand(
-          format.description + ", but unpacking it fails",
+          (format == Format.SNAPSHOT ? "a snapshot" : format.description)
+              + ", but unpacking it fails",
           Kind.BROKEN,
           "It is probably incomplete or damaged. Copy it again, or use another snapshot.");
     }

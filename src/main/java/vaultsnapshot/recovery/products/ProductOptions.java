@@ -73,15 +73,15 @@ public final class ProductOptions {
               json -> number(json, "not_after_behavior") == 3),
           widens(
               POLICY,
-              "checking each element of a list against denied_parameters",
+              "denied_parameters checks on the individual values in a list",
               policy(PolicyText::deniesValues)),
           widens(
               POLICY,
-              "Vault's precedence of wildcard policy paths in LIST requests",
+              "Vault's rules for which wildcard path applies to a LIST request",
               listsMoreIn(true)),
           breaks(
               POLICY,
-              "checking each element of a list against allowed_parameters",
+              "allowed_parameters checks on the individual values in a list",
               policy(PolicyText::allowsValues)),
           breaks(POLICY, "ignoring control_group", policy(text -> text.has("control_group"))),
           breaks(PKI_ROLE, "'*' in identity template values", ProductOptions::hasPkiTemplate),
@@ -147,11 +147,11 @@ public final class ProductOptions {
           widens(POLICY, "control_group", policy(text -> text.has("control_group"))),
           widens(
               POLICY,
-              "OpenBao's stricter allowed_parameters check (which rejects a list even if each element is allowed)",
+              "OpenBao's stricter allowed_parameters check for list values",
               policy(PolicyText::allowsValues)),
           widens(
               POLICY,
-              "OpenBao's precedence of wildcard policy paths in LIST requests",
+              "OpenBao's rules for which wildcard path applies to a LIST request",
               listsMoreIn(false)),
           widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
 

@@ -53,7 +53,7 @@ public record InstalledServer(Path program, ServerVersion version) {
             ? "neither 'vault' nor 'bao' is on your PATH"
             : "%s is %s".formatted(all.getFirst().program, all.getFirst().version);
     throw new ExplainedException(
-        "The snapshot comes from %s, but %s. Install %s."
+        "Opening a snapshot requires a compatible server binary on this machine. The snapshot comes from %s, but %s. Install %s."
             .formatted(snapshot, found, suitable(snapshot)));
   }
 

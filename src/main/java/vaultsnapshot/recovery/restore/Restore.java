@@ -254,7 +254,7 @@ public final class Restore {
       throw new ExplainedException(
           ("The node is active, but rejects requests: %s. This happens when Vault can't"
                   + " write to any audit device, for example because the log collector is down. Fix"
-                  + " the audit device, then check the data.")
+                  + " the audit device, then check whether the cluster has the snapshot's data.")
               .formatted(failure.getMessage()),
           failure);
     }
@@ -288,7 +288,7 @@ public final class Restore {
         })) {
       throw new ExplainedException(
           ("%s accepted the snapshot, but no node is active yet. Restart the nodes, and"
-                  + " unseal them with the cluster's own keys. If that doesn't help, check their"
+                  + " unseal them with the unseal keys that this cluster had before the restore. If that doesn't help, check their"
                   + " logs for the cause, such as an audit device that can't write its file.")
               .formatted(target.address()));
     }
@@ -341,7 +341,7 @@ public final class Restore {
     throw new ExplainedException(
         ("%s sealed itself while applying the snapshot, and no other node is active. Check"
                 + " its log for the cause, such as a failed audit device, lost leadership, or a full"
-                + " disk. Fix the cause, restart and unseal all nodes, and check the data.")
+                + " disk. Fix the cause, restart and unseal all nodes, and check whether the cluster has the snapshot's data.")
             .formatted(target.address()));
   }
 }

@@ -93,8 +93,7 @@ public record RestorePlan(
     return devices
         .filter(all -> !all.isEmpty())
         .map(all ->
-            AuditDevices.NEEDED
-                + ". These are the cluster's current devices, and the snapshot's may differ: "
+            "Each node must be able to write to the snapshot's audit devices, or Vault will reject all requests. Unless you have changed them since the snapshot, they are: "
                 + all.keySet().stream()
                     .map(path -> AuditDevices.describe(Json.objectOrEmpty(all, path)))
                     .collect(Collectors.joining(", ")));

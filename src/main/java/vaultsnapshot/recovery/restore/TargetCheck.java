@@ -157,7 +157,7 @@ public final class TargetCheck {
     // A new cluster can get another key afterwards.
     if (!plain.comparison().newCluster() && plain.services().opens(target.seal())) {
       throw new ExplainedException(
-          "The cluster's seal doesn't decrypt the snapshot's root key, so after this restore, the cluster would stay sealed at its next restart. The cluster was not changed. Cause: "
+          "This snapshot isn't safe to restore: the cluster's auto-unseal key can't decrypt it, so the cluster would stay sealed after its next restart. The cluster was not changed. Cause: "
               + refusal.get());
     }
     return Optional.of(new TargetWarning.OldKeyVersion(old.keyId(), refusal.get()));

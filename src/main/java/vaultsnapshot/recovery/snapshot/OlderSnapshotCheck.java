@@ -58,7 +58,7 @@ record OlderSnapshotCheck(
     }
     if (ofRootKey.isShamir() && !opened.entries().containsKey(SHAMIR_KEY)) {
       throw unverifiable(
-          "it lacks the entry " + SHAMIR_KEY + ", which holds the key for that check");
+          "the key needed to verify it (" + SHAMIR_KEY + ") is missing from it");
     }
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();

@@ -98,7 +98,7 @@ public record OpenSnapshot(
   public byte[] seal(byte[] content) throws IOException {
     if (sealKey.length == 0 && !rootKeyMessage.isTransit()) {
       throw new UnavailableKeyException(
-          "This operation requires the KMS key that unseals Vault, because it must encrypt a snapshot. A spare key can replace the KMS key only for decryption. If the KMS key is lost, see docs/outage/kms-key-lost.md.");
+          "This operation requires the KMS key that unseals Vault. A spare key (from 'vault-snapshot spare-key') isn't enough. Run the command again with access to the KMS key. If the KMS key is lost, see docs/outage/kms-key-lost.md.");
     }
     return unwrapper.encrypt(rootKeyMessage, content, sealKey).bytes();
   }

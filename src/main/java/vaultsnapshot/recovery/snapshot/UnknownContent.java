@@ -44,7 +44,7 @@ public final class UnknownContent {
   public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
     if (!unknown.isEmpty()) {
       throw new Refusal(
-          "%s has content that this release of the CLI doesn't recognize: %s. This command edits a copy of the snapshot and could lose or break that content, so nothing was changed. Use a newer release of vault-snapshot (docs/reference/versions.md). Or, to replace all of the cluster's data with an unedited snapshot, use 'vault operator raft snapshot restore'."
+          "%s has content that this release of the CLI doesn't recognize: %s. Continuing could lose or corrupt that content, so nothing was changed. Use a newer release of vault-snapshot (docs/reference/versions.md). Or, to replace all of the cluster's data with a snapshot, use Vault's own 'vault operator raft snapshot restore'."
               .formatted(subject, String.join(", ", unknown)));
     }
   }

@@ -77,7 +77,7 @@ record DataFilter(
         keptFolders.add(namespace.getValue());
         kept.putAll(filterMounts(path, namespace.getValue(), false, true));
       } else if (purpose == Purpose.MOVE) {
-        report.addTask("Unseal these namespaces with their own keys", path);
+        report.addTask("After the restore, unseal these namespaces with their own keys", path);
       } else {
         // Their leases and static roles can't be found without these keys.
         report.addLeftOut("Namespaces with their own unseal keys", path);

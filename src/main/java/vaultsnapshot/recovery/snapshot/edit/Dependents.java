@@ -63,7 +63,7 @@ final class Dependents {
     String issuer = namespace + key.substring(start + LEASES.length(), key.lastIndexOf('/') + 1);
     if (namespace != null && isLeftOut(issuer)) {
       report.addTask(
-          "No cluster will revoke these leases, because their mounts aren't restored. Delete their database or cloud users yourself",
+          "These leases will never be revoked, because their mounts aren't restored. Delete the leased database or cloud users yourself",
           issuer);
     }
   }

@@ -77,9 +77,10 @@ public record MountConflicts(List<Engine> remains, List<String> obstacles) {
             ? ""
             : " -namespace=" + Printable.shellWord(engine.namespace());
     return """
-    %s is already mounted and contains data. If you have just recovered it, omit --whole to recover the remaining items. To replace it with the snapshot's mount, first move it (keeps its data) or disable it (deletes its data). Either command revokes its %s (currently %d):
+    %s is already mounted and contains data. To replace it with the snapshot's mount, move it (keeps its data) or disable it (deletes its data), then try again. Either command revokes its %s (currently %d):
       %s move%s %s %s
-      %s disable%s %s\
+      %s disable%s %s
+    Or, to keep the current mount, use 'recover' on individual items in it (without --whole).\
     """
         .formatted(
             Printable.line(mount.path()),

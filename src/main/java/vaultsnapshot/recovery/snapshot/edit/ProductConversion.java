@@ -141,12 +141,12 @@ final class ProductConversion {
     for (ProductOptions.Option option : ProductOptions.lostIn(target.openBao(), place, stored)) {
       if (option.widensAccess()) {
         report.addWider(
-            "%s doesn't support %s, so these become more permissive"
+            "%s doesn't support %s, so these items may allow requests that they used to deny. Review them"
                 .formatted(target, option.name()),
             path);
       } else {
         report.addLeftOut(
-            "%s doesn't support %s, so these may not work as before"
+            "%s doesn't support %s, so these items may not work as before"
                 .formatted(target, option.name()),
             path);
       }
@@ -200,7 +200,7 @@ final class ProductConversion {
     JsonObject policy = entry.json();
     for (String word : PolicyText.of(policy).unknownTo(target.openBao())) {
       report.addRefusedPolicy(
-          "Rewrite these policies without '%s', or %s will reject tokens that use these policies. To read them, run 'vault-snapshot open' with %s on your PATH. Policies"
+          "%2$s can't read policies that contain '%1$s', and rejects tokens that use them. To see their text, run 'vault-snapshot open' with %3$s on your PATH. Then rewrite these policies without '%1$s'"
               .formatted(word, target, target.openBao() ? "Vault" : "OpenBao"),
           entry.pathIn("policies/acl/"));
     }
@@ -209,7 +209,7 @@ final class ProductConversion {
       policy.addProperty(ALLOWS_SLASHES, true);
       changes.put(entry.key(), policy);
       report.addConverted(
-          "So that identity template values can still contain '/', as in Vault, the CLI turns on OpenBao's %s for these policies"
+          "No action needed. These templated policies get OpenBao's %s setting, so that they accept '/' in values as they did in Vault"
               .formatted(ALLOWS_SLASHES),
           entry.pathIn("policies/acl/"));
     }

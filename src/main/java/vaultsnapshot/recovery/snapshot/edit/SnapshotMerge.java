@@ -140,7 +140,7 @@ public final class SnapshotMerge {
     ServerVersion now = ServerVersion.of(present);
     if (then.openBao() != now.openBao() || now.isOlderThan(then)) {
       throw new ExplainedException(
-          "The snapshot comes from %s, so its storage entries are incompatible with %s, which the cluster runs. Use a snapshot from the same product as the cluster, at the same or an older version. From this snapshot, you can still recover KV secrets, transit keys, CAs and policies, because 'recover' writes those through the API, without downtime."
+          "The snapshot comes from %s, but the cluster runs %s, so not everything that you requested can be recovered. Use a snapshot from the same product as the cluster, at the same or an older version. Or recover only KV secrets, transit keys, CAs and policies, which don't have this restriction."
               .formatted(then, now));
     }
   }

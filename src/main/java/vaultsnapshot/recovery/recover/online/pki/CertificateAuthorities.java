@@ -75,7 +75,7 @@ final class CertificateAuthorities {
     }
     if (issuers.isEmpty() && records.containsKey("config/ca_bundle")) {
       throw new ExplainedException(
-          "The CA of %s uses the storage format from before Vault 1.11, so it can't be recovered through the API. If the mount was disabled, recover it with --whole."
+          "The CA of %s uses the storage format from before Vault 1.11, so it can only be recovered together with its entire mount. Recover the mount with --whole, which needs brief downtime."
               .formatted(oldPath.text()));
     }
     hasNoDefault = !live.exists() || text(liveDefaults(), "default").isEmpty();

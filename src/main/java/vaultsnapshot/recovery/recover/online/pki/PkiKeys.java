@@ -92,7 +92,7 @@ final class PkiKeys {
           && !other.equals(liveId)
           && Json.text(key, "key_name").equals(Optional.of(name))) {
         throw new ExplainedException(
-            "Only the key's name wasn't recovered, because another key now has that name. The key itself was recovered with the ID %s. Refer to the key by its ID, or give it an unused name."
+            "The key was recovered, but without its original name, which another key now has. Refer to the recovered key by its ID, %s, or give it an unused name."
                 .formatted(liveId));
       }
     }
