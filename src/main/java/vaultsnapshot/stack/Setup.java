@@ -82,7 +82,8 @@ public record Setup(VaultSession admin, VaultSettings vault) {
         throw unusableSecret(
             config,
             secret.get(),
-            "has no valid credentials for the AppRole '%s' on this cluster".formatted(request.role()),
+            "has no valid credentials for the AppRole '%s' on this cluster"
+                .formatted(request.role()),
             "Check VAULT_ADDR, --cluster-name and --role-name. If they are correct, follow \"Rotate the credentials\" in docs/setup/login.md, which updates the existing secret without a redeploy.");
       }
       wanted.put(SamConfig.SECRET, secret.get());

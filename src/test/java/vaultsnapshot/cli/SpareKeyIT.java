@@ -31,7 +31,7 @@ import vaultsnapshot.support.servers.LocalAws;
 /** Creates and checks spare keys while KMS works. {@link LostKmsKeyIT} uses them. */
 @Tag("vault")
 final class SpareKeyIT {
-  private static final String REPLACED = "The cluster's recovery keys may have been replaced";
+  private static final String REPLACED = "the cluster appears to have been rekeyed";
 
   @AutoClose private static ClusterWithKms vault;
   private static CommandRunner cli;

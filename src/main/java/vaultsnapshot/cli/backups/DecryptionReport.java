@@ -54,6 +54,8 @@ record DecryptionReport(String location, OpenSnapshot.EntryCounts entries, boole
         + (entries.locked() == 0
             ? "the whole snapshot."
             : "everything except the namespaces that have their own unseal keys.")
-        + (authentic ? "" : " The snapshot wasn't checked for tampering, so use it only if you trust its source.");
+        + (authentic
+            ? ""
+            : " The snapshot wasn't checked for tampering, so use it only if you trust its source.");
   }
 }

@@ -23,8 +23,7 @@ final class NoticeTexts {
       case NEWER_SNAPSHOT ->
           "A later snapshot has newer data for %s than this plan recovers. If you want the newer data, skip the path now with --exclude. Then run a separate 'undo' for it, starting from %s"
               .formatted(note.paths(), note.values());
-      case OVERWRITE_ASSUMED ->
-          "This plan overwrites current values with those from the snapshot.";
+      case OVERWRITE_ASSUMED -> "This plan overwrites current values with those from the snapshot.";
       case VERSION_CHOSEN_BY_DATE ->
           "This plan uses version %s, written %s, from the secret's version history in Vault. The snapshot hasn't been decrypted, so its copy of the value and metadata may differ."
               .formatted(note.value(0), note.value(1));

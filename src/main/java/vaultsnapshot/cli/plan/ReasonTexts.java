@@ -78,7 +78,9 @@ final class ReasonTexts {
                       note.unquoted(),
                       note.isUndo()
                           ? "add --old-credentials " + note.ownPath()
-                          : "run 'recover' with: " + note.ownPath() + " --overwrite --old-credentials");
+                          : "run 'recover' with: "
+                              + note.ownPath()
+                              + " --overwrite --old-credentials");
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, run:"
               + withOldCredentials(note);
@@ -114,7 +116,8 @@ final class ReasonTexts {
                 : "";
         String goal = reason == Reason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         reverts.add(revert(reason, note));
-        accepts.add("To %s%s, add: --exclude %s".formatted(goal, caveat, note.suggest().path(path)));
+        accepts.add(
+            "To %s%s, add: --exclude %s".formatted(goal, caveat, note.suggest().path(path)));
       }
     }
     return Stream.concat(reverts.stream(), accepts.stream()).toList();

@@ -16,7 +16,8 @@ final class SideEffectTexts {
       case EVICTS_VERSIONS ->
           "max_versions is reached, so Vault permanently deletes version " + note.values();
       case UNDELETES -> "undeletes version " + note.values();
-      case DELETED_AFTER -> "delete_version_after will delete the recovered version in " + note.values();
+      case DELETED_AFTER ->
+          "delete_version_after will delete the recovered version in " + note.values();
       case REPLACES_EXPIRING_VERSION ->
           "writes a new version, because the current one is scheduled for deletion";
       case RENUMBERED -> "version %s becomes version 1".formatted(note.values());
@@ -77,7 +78,8 @@ final class SideEffectTexts {
           "revokes its leases and tokens"
               + (note.values().isEmpty() ? "" : " (" + note.values() + ")");
       case IN_MOVED_MOUNT -> "its mount is now at " + note.paths();
-      case REATTACHES_QUOTA -> "this quota has stopped limiting its original mount, and will be reattached to it";
+      case REATTACHES_QUOTA ->
+          "this quota has stopped limiting its original mount, and will be reattached to it";
       case ROTATES_PASSWORD -> "rotates its password";
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->

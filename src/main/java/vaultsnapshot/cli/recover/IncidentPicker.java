@@ -88,7 +88,8 @@ final class IncidentPicker {
           count(interval, Change.Kind.ADDED),
           interval.example().map(Printable::shellWord).orElse(""));
     }
-    context.print("Each row counts the changes between its snapshot and the one above it. Row 1 counts up to now.");
+    context.print(
+        "Each row counts the changes between its snapshot and the one above it. Row 1 counts up to now.");
     context.printData(table.text());
   }
 

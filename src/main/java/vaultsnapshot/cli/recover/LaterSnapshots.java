@@ -86,7 +86,9 @@ final class LaterSnapshots {
     } catch (ExplainedException unreadable) {
       access
           .context()
-          .note("Can't read %s, so the search continues with older snapshots only: %s".formatted(key, unreadable.getMessage()));
+          .note(
+              "Can't read %s, so the search continues with older snapshots only: %s"
+                  .formatted(key, unreadable.getMessage()));
       return List.of();
     }
   }

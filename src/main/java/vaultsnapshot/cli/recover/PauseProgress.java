@@ -30,8 +30,7 @@ public final class PauseProgress implements PauseListener {
       // "Restoring" would sound as if all data went back.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
-      case REPEATING ->
-          "Retrying the recovery automatically, so that these writes aren't lost.";
+      case REPEATING -> "Retrying the recovery automatically, so that these writes aren't lost.";
       default -> StageTexts.stage(stage);
     };
   }

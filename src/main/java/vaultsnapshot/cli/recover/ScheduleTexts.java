@@ -78,18 +78,18 @@ final class ScheduleTexts {
 
   private static String remedy(PauseSchedule schedule) {
     return schedule
-            .countersProblem()
-            .map(problem ->
-                switch (problem) {
-                  case UNREADABLE ->
-                      "give your token the capability 'read' on sys/metrics, and check that no proxy or listener setting blocks that path on the active node. If the node has only just become active, retry in 30 seconds.";
-                  case NO_PROBE ->
-                      "give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot, where the CLI makes a test write.";
-                  case INCOMPLETE ->
-                      "let the CLI monitor expirations by allowing the metrics vault.route, vault.token, vault.expire and vault.database in the servers' telemetry prefix_filter.";
-                })
-            .orElseGet(() ->
-                "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
-                    .formatted(Printable.line(schedule.unknownRotations().getFirst())));
+        .countersProblem()
+        .map(problem ->
+            switch (problem) {
+              case UNREADABLE ->
+                  "give your token the capability 'read' on sys/metrics, and check that no proxy or listener setting blocks that path on the active node. If the node has only just become active, retry in 30 seconds.";
+              case NO_PROBE ->
+                  "give your token the capabilities 'create', 'update' and 'delete' on cubbyhole/vault-snapshot, where the CLI makes a test write.";
+              case INCOMPLETE ->
+                  "let the CLI monitor expirations by allowing the metrics vault.route, vault.token, vault.expire and vault.database in the servers' telemetry prefix_filter.";
+            })
+        .orElseGet(() ->
+            "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
+                .formatted(Printable.line(schedule.unknownRotations().getFirst())));
   }
 }

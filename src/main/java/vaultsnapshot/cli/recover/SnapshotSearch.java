@@ -151,18 +151,20 @@ final class SnapshotSearch implements AutoCloseable {
     // The user wants the present state replaced, and still gets the plan and its question.
     RecoveryRequest replacing = request.with(Permission.OVERWRITE);
 
-    List<Outcome> different = new ArrayList<>();
+    List<Outcome> compared = new ArrayList<>();
     older.search(key -> {
-      recoverFromOlder(replacing, key, Purpose.FIND_DIFFERENT)
-          .filter(outcome -> outcome.end() != End.SAME)
-          .ifPresent(different::add);
-      return !different.isEmpty();
+      Optional<Outcome> outcome = recoverFromOlder(replacing, key, Purpose.FIND_DIFFERENT);
+      outcome.ifPresent(compared::add);
+      return outcome.filter(read -> read.end() != End.SAME).isPresent();
     });
+    List<Outcome> different =
+        compared.stream().filter(outcome -> outcome.end() != End.SAME).toList();
     if (different.isEmpty()) {
       dialog
           .context()
           .print(
-              "All searched snapshots match the cluster at the requested paths. Nothing was changed.");
+              "Searched %d of %s, and found no difference from the cluster at the requested paths. Nothing was changed."
+                  .formatted(compared.size(), older.describe()));
     }
     return different.stream().allMatch(Outcome::complete);
   }

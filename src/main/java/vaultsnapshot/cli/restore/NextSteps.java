@@ -180,7 +180,9 @@ final class NextSteps {
           + CommandContext.program()
           + " end-pause\n";
     }
-    if (result.pause().equals(new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of()))) {
+    if (result
+        .pause()
+        .equals(new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of()))) {
       return "The CLI reset the temporary rate limit quotas that an earlier 'recover' or 'undo' run left in the snapshot. They no longer block clients, and need no action from you.\n";
     }
     return "The snapshot contains temporary rate limit quotas that an earlier 'recover' or 'undo' run used to pause client requests. "

@@ -81,7 +81,8 @@ final class MemberContent {
 
   private void refillIfEmpty() throws IOException {
     if (remaining() == 0) {
-      throw new IllegalStateException("Internal error: vault-snapshot read past the end of a file in the snapshot archive");
+      throw new IllegalStateException(
+          "Internal error: vault-snapshot read past the end of a file in the snapshot archive");
     }
     if (position == limit) {
       int taken = content.take(bytesAfterWindow);

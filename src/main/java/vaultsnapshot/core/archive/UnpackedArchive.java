@@ -115,7 +115,8 @@ public final class UnpackedArchive {
       }
       byte[] entry = new byte[length];
       if (in.readNBytes(entry, 0, length) < length) {
-        throw new IOException("The temporary copy of the snapshot on this machine is incomplete. Run the command again");
+        throw new IOException(
+            "The temporary copy of the snapshot on this machine is incomplete. Run the command again");
       }
       position += length;
       if (position >= nextReport) {
@@ -161,7 +162,8 @@ public final class UnpackedArchive {
 
     @Override
     public int read(byte[] buffer, int offset, int length) {
-      throw new UnsupportedOperationException("Internal error: vault-snapshot tried to read an unpacked snapshot as raw bytes");
+      throw new UnsupportedOperationException(
+          "Internal error: vault-snapshot tried to read an unpacked snapshot as raw bytes");
     }
 
     @Override

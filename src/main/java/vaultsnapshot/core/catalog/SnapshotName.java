@@ -43,13 +43,16 @@ public record SnapshotName(String cluster, Instant scheduledAt, Optional<String>
   public SnapshotName {
     scheduledAt = scheduledAt.truncatedTo(ChronoUnit.SECONDS);
     if (!StorageSettings.isValidClusterName(cluster)) {
-      throw new IllegalArgumentException("The cluster name '" + cluster + "' isn't allowed in a snapshot's name");
+      throw new IllegalArgumentException(
+          "The cluster name '" + cluster + "' isn't allowed in a snapshot's name");
     }
     if (label.isPresent() && !StorageSettings.isValidLabel(label.get())) {
-      throw new IllegalArgumentException("The label '" + label.get() + "' isn't allowed in a snapshot's name");
+      throw new IllegalArgumentException(
+          "The label '" + label.get() + "' isn't allowed in a snapshot's name");
     }
     if (scheduledAt.isBefore(YEAR_0) || !scheduledAt.isBefore(YEAR_10000)) {
-      throw new IllegalArgumentException("The time " + scheduledAt + " isn't allowed in a snapshot's name");
+      throw new IllegalArgumentException(
+          "The time " + scheduledAt + " isn't allowed in a snapshot's name");
     }
   }
 

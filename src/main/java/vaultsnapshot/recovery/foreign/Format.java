@@ -88,9 +88,7 @@ enum Format {
       "This usually corrupts the file permanently. Copy the original again as a binary"
           + " file, or use another snapshot."),
   AFTER_TEXT(
-      Format.TEXT + "++(?=\\x1f\\x8b\\x08)",
-      "a file with extra text at the start",
-      Kind.PACKED),
+      Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a file with extra text at the start", Kind.PACKED),
   // PowerShell writes UTF-16, which has a zero after each of these characters.
   BASE64(
       Format.MARK + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",

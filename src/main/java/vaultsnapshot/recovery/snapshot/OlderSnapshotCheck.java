@@ -57,8 +57,7 @@ record OlderSnapshotCheck(
       return true;
     }
     if (ofRootKey.isShamir() && !opened.entries().containsKey(SHAMIR_KEY)) {
-      throw unverifiable(
-          "the key needed to verify it (" + SHAMIR_KEY + ") is missing from it");
+      throw unverifiable("the key needed to verify it (" + SHAMIR_KEY + ") is missing from it");
     }
     if (ofRootKey.isShamir() || isPresent(ofRootKey) || !ofRootKey.hasKeyOf(ofChecksums)) {
       throw SealedChecksums.changed();

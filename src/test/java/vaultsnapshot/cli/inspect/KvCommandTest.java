@@ -214,7 +214,7 @@ final class KvCommandTest {
     assertThat(cli.run(KEYS, "verify", "--decrypt", "--snapshot", FILE)).isZero();
     assertThat(cli.out())
         .isEqualTo(
-            "97 entries decrypted\n4 entries skipped, as expected: data that the server reads before it is unsealed, such as the seal's settings\nPassed: The keys decrypt the whole snapshot.\n");
+            "97 entries decrypted\n4 entries skipped, as expected: startup data outside Vault's encryption barrier, such as the seal's settings\nPassed: The keys decrypt the whole snapshot.\n");
   }
 
   @Test

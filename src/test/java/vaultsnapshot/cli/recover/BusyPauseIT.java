@@ -125,7 +125,7 @@ final class BusyPauseIT {
   void planRefusesIfTheTokenCantReadTheCounters() {
     assertThat(output(vault.recover(withoutMetrics(), snapshot, ROLE), ExitCode.FAILED))
         .contains(
-            "some would expire during the downtime", "'read'", "sys/metrics", "--allow-lost-writes")
+            "tokens or leases expire frequently", "'read'", "sys/metrics", "--allow-lost-writes")
         .doesNotContain(PauseProgress.text(Stage.PAUSING));
   }
 

@@ -120,7 +120,7 @@ final class OneScreenIT {
     vault.write(POLICY, "{'policy':'# newer'}");
 
     assertThat(unwrapped(type("recover --snapshot 2025-12-24T12:30Z " + POLICY)))
-        .containsSubsequence("as if you had passed --overwrite", "Apply?")
+        .containsSubsequence("This plan overwrites current values", "Apply?")
         .containsOnlyOnce("[y/N]");
 
     assertThat(vault.read(POLICY, "policy")).isEqualTo("# right");

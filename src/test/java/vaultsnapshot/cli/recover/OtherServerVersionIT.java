@@ -102,7 +102,7 @@ final class OtherServerVersionIT {
     TestCommandLine blind = vault.withToken(login.get("client_token").getAsString());
 
     assertThat(output(vault.recover(blind, older, "auth/five/users/five"), ExitCode.SUCCESS))
-        .contains("Couldn't verify 1 item, such as auth/five/users/five");
+        .contains("Couldn't verify auth/five/users/five");
   }
 
   @Test

@@ -85,7 +85,8 @@ final class PauseFailuresIT {
       assertThat(recover(cluster)).isNotZero();
 
       for (LocalNode standby : cluster.standbys()) {
-        assertThat(cli.err()).containsSubsequence("restart and unseal them", standby.id());
+        assertThat(cli.err())
+            .containsSubsequence("restart and unseal these standbys", standby.id());
       }
     }
 

@@ -197,7 +197,7 @@ final class RecoverEnginesIT {
 
     assertThat(recover("pending/", file, "yes")).isEqualTo(ExitCode.FAILED);
 
-    assertThat(cli.err()).contains("pending/key/ca", "name wasn't recovered");
+    assertThat(cli.err()).contains("pending/key/ca", "without its original name");
     assertThat(api.list("pending/keys"))
         .map(id -> api.get("pending/key/" + id).data().get("subject_key_id").getAsString())
         .hasSize(2)

@@ -162,7 +162,7 @@ final class RecoverWholeIT {
     assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
     assertThat(cli.out())
         .contains(
-            "Writes that clients or Vault itself made during the downtime may be lost",
+            "Any writes that couldn't be blocked during the downtime may be lost",
             "lost:\n  cubbyhole/ (1 request)\n");
   }
 
@@ -331,9 +331,7 @@ final class RecoverWholeIT {
     void restoreEndsThePauseInTheBackup() {
       output(run(List.of(), restore()), 0);
 
-      assertThat(colleague.out())
-          .contains(
-              "blocking them with rate limit quotas. The pause of client requests has ended.");
+      assertThat(colleague.out()).contains("left in the snapshot. They no longer block clients");
     }
 
     @Test

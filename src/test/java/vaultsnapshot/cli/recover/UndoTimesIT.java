@@ -76,7 +76,7 @@ final class UndoTimesIT {
         .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
         .doesNotContain("before-restore");
     assertThat(output(run(output.replaceFirst("(?s).*run:\n  vault-snapshot ([^\n]*).*", "$1")), 0))
-        .contains("span a longer period", "neither snapshot", "Undone.");
+        .contains("span a longer period", "only between the snapshots", "Undone.");
     assertThat(vault.has("kv/db")).isTrue();
   }
 

@@ -103,7 +103,7 @@ final class RestoreIT {
             "The snapshot comes from another cluster: the cluster at " + staging.vaultAddress(),
             "Check VAULT_ADDR and CLUSTER_NAME (staging)",
             production.leader().address().toString(),
-            "secrets engines app/");
+            "secrets engines (app/");
     assertThat(fromS3.err()).contains("expected '127.0.0.1'", "The cluster was not changed");
     assertUnchanged(stored);
   }
@@ -145,7 +145,7 @@ final class RestoreIT {
     assertThat(dry.exitCode()).as(dry.err()).isZero();
     assertThat(dry.out())
         .contains("Contents", CommandContext.DRY_RUN)
-        .doesNotContain("this is a move");
+        .doesNotContain("Without --copy, this restore can break");
     assertUnchanged(stored);
   }
 
@@ -173,7 +173,7 @@ final class RestoreIT {
               .out();
       assertThat(plan)
           .contains("replace this cluster's own, including any root tokens", "Unchecked");
-      assertThat(plan.contains("standbys will contact them"))
+      assertThat(plan.contains("standbys will connect to those nodes"))
           .isEqualTo(Product.chosen() == Product.VAULT);
     }
   }
@@ -188,7 +188,7 @@ final class RestoreIT {
     assertThat(done.exitCode()).as(done.err()).isEqualTo(ExitCode.SUCCESS);
     assertThat(done.out())
         .as("a script's restore is a move")
-        .containsSubsequence("this is a move", "add --copy", "add --move");
+        .containsSubsequence("Without --copy, this restore can break", "add --copy", "add --move");
     assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
     checkEveryNode(staging.keys().rootToken(), "test/large/25", 200);
@@ -280,7 +280,7 @@ final class RestoreIT {
         cli(staging, "production").run("restore", foreign, "--new-cluster", "--confirm", HOST);
     assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.USAGE);
     assertThat(refused.err())
-        .contains(staging.vaultAddress() + " isn't new", "secrets engines test/", "VAULT_ADDR");
+        .contains(staging.vaultAddress() + " isn't new", "secrets engines (test/", "VAULT_ADDR");
   }
 
   /** Docker Compose creates such names, and Java's {@code URI} has no host for them. */

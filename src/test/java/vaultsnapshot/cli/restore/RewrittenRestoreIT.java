@@ -122,7 +122,7 @@ final class RewrittenRestoreIT {
               .answer(answers, "restore", snapshot, "--move", "--confirm", "127.0.0.1");
       assertThat(done.exitCode()).as(done.out() + done.err()).isEqualTo(ExitCode.SUCCESS);
       assertThat(done.out())
-          .contains("This cluster is new, so there is nothing to roll back to")
+          .contains("Backed up this new cluster's current data")
           .doesNotContain("To roll back", "Warning");
       data.assertUsable(target.admin());
       target.addNode(SEAL_KEY);

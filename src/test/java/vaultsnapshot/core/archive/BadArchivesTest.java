@@ -49,7 +49,7 @@ final class BadArchivesTest {
         arguments("missing gzip trailer", truncate(8), "in the gzip trailer"),
         arguments("truncated gzip trailer", truncate(1), "in the gzip trailer"),
         arguments("wrong CRC-32", flip(8), "the CRC-32 of its content is"),
-        arguments("wrong size in the trailer", flip(4), "the size modulo 2^32 of its content is"),
+        arguments("wrong size in the trailer", flip(4), "the size of its content is"),
         arguments(
             "trailing byte",
             join(SNAPSHOT, new byte[1]),

@@ -156,8 +156,7 @@ final class RepeatedEventTest {
     bucket.remove(RECEIPT);
     bucket.before("GET .*json.*", () -> bucket.remove(SNAPSHOT));
     assertThat(backup.failure(EVENT))
-        .hasMessageContaining(
-            SNAPSHOT + " was stored by an earlier run, but another process deleted it")
+        .hasMessageContaining(SNAPSHOT + " has just been deleted from S3")
         .hasMessageEndingWith("This run stored nothing.");
     assertThat(bucket.keys()).isEmpty();
   }

@@ -134,7 +134,8 @@ final class BucketCheckTest {
         new StorageSettings(
             "backups", "prod", Optional.empty(), false, Optional.empty(), true, Optional.empty());
     assertThat(check("bucket: policy").finding())
-        .contains("doesn't deny deletion by principals outside AdministratorArns.");
+        .contains(
+            "doesn't deny deletion by principals that aren't in the stack parameter AdministratorArns.");
     policy = templatePolicy(Map.of("AdministratorArns", "arn:aws:iam::123456789012:role/admin"));
     assertThat(check("bucket: policy").result()).isEqualTo(PASSED);
     policy = policy.replace("\"s3:DeleteObjectTagging\",", "");

@@ -60,7 +60,7 @@ final class ClientPauseTest {
   void noLimitIsLoweredIfTheExemptPathsAreIgnored() {
     cluster.onWrite(CONFIG, _ -> Optional.of(Json.of()));
     assertThatThrownBy(() -> pause("ann").begin(api))
-        .hasMessageContaining("ignored rate_limit_exempt_paths");
+        .hasMessageContaining("requires: rate_limit_exempt_paths");
     assertThat(rates()).containsExactly(10.0, 20.0);
   }
 

@@ -24,7 +24,7 @@ final class InstalledServerTest {
     assertThatThrownBy(() -> InstalledServer.find(folder.toString(), OPENBAO))
         .isInstanceOf(ExplainedException.class)
         .hasMessage(
-            "The snapshot comes from OpenBao 2.7.2, but neither 'vault' nor 'bao' is on your PATH. Install OpenBao 2.7.2 or later from https://openbao.org/downloads.");
+            "Opening a snapshot requires a compatible server binary on this machine. The snapshot comes from OpenBao 2.7.2, but neither 'vault' nor 'bao' is on your PATH. Install OpenBao 2.7.2 or later from https://openbao.org/downloads.");
 
     Path program = install("bao", "OpenBao v2.6.10 (1234), built 2026-01-01T00:00:00Z");
     assertThatThrownBy(() -> InstalledServer.find(folder.toString(), OPENBAO))

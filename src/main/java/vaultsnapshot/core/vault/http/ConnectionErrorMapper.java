@@ -66,7 +66,8 @@ public final class ConnectionErrorMapper {
     String late = "no response within %s s".formatted(operation.timeout(settings).toSeconds());
     return switch (failure) {
       case SocketTimeoutException _ when operation == VaultOperation.SNAPSHOT ->
-          late + ". A busy node or a large database can delay the start of a snapshot download. Check the load on the node";
+          late
+              + ". A busy node or a large database can delay the start of a snapshot download. Check the load on the node";
       case SocketTimeoutException _ -> late;
       case NoHttpResponseException _ ->
           "the server closed the connection without a response. Check the logs of the node and of any load balancer in front of it";
