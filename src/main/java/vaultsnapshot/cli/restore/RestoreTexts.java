@@ -277,7 +277,7 @@ public final class RestoreTexts {
     }
     String nodes = String.join(", ", comparison.meta().nodes());
     if (comparison.source() == ClusterComparison.Source.OTHER_NODES) {
-      return ("The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot.")
+      return "The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot."
           .formatted(nodes);
     }
     if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {

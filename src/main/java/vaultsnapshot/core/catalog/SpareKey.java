@@ -57,7 +57,7 @@ public record SpareKey(
           Printable.line(name)
               + (version.orElse(0L) > VERSION
                   ? " is a spare key in a newer format. Use a newer version of vault-snapshot."
-                  : " isn't a spare key file, or is incomplete, so it can't be used to decrypt snapshots. You need an intact copy of the file that 'vault-snapshot spare-key' created."));
+                  : " isn't a spare key file, or is incomplete, so it can't decrypt snapshots. Use an intact copy of the file that 'vault-snapshot spare-key' created."));
     }
     Fields fields = new Fields(name, json);
     return new SpareKey(
