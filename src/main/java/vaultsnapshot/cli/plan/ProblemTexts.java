@@ -71,7 +71,7 @@ final class ProblemTexts {
           "Vault's API can't unset %s. Add --exact to revert the change in Vault's storage instead, which needs downtime."
               .formatted(note.values());
       case DIFFERENT_KEY ->
-          "Vault has a different key with this name: the key was recreated, trimmed or restored after the snapshot. To keep both keys, recover the old key under another name: use 'recover' with --to MOUNT/keys/NEW_NAME. "
+          "Vault has a different key with this name: the key was recreated, trimmed or restored after the snapshot. To recover the old key under another name, use 'recover' with --to MOUNT/keys/NEW_NAME. "
               + (note.isUndo()
                   ? "To give the old key this name and keep the current key under a new name, use --old-credentials with this path."
                   : "To permanently delete the current key and replace it with the old one, use --overwrite with --old-credentials.");
@@ -106,7 +106,7 @@ final class ProblemTexts {
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
-          "This item's alias can't be recovered, because %1$s now has a conflicting alias. Delete the conflicting alias, then retry. Settings on %1$s don't carry over: if it was disabled or edited, do the same to the recovered item."
+          "This item's alias can't be recovered, because %1$s now has a conflicting alias. Delete the conflicting alias, then retry. Logins will then use the recovered item, so give it any restrictions that %1$s has now, such as being disabled."
               .formatted(note.paths());
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."

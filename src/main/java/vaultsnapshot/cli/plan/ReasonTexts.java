@@ -27,7 +27,7 @@ final class ReasonTexts {
       case NOT_COMPARED ->
           "reverting it could overwrite later edits, which can't be detected because its mount was in another namespace at the time of the second snapshot";
       case BOUND_TO_PASSWORD ->
-          "keeps its current %s, because its password or key has changed too and may not work with the old settings"
+          "keeps its current %s: the old settings may not work with its new password or key"
               .formatted(note.values());
       case BOUND_TO_SETTINGS ->
           "keeps its current policies: combining the old policies with its changed settings (%s) could grant unintended access"

@@ -106,7 +106,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         switch (step.action()) {
           case DELETE -> "delete it, because it was only added to block client requests";
           case OPEN ->
-              "raise it to an effectively unlimited rate, because its old rate is no longer stored";
+              "raise it to an effectively unlimited rate, because the pause lowered it and its old rate is no longer stored (set your own rate again afterwards)";
           case SET_BACK ->
               step.body().has("rate")
                   ? "reset it to %s requests per %s s"

@@ -33,8 +33,9 @@ final class MovedEngine {
     LiveEngine live =
         engines
             .find(engine)
-            .orElseThrow(
-                () -> new ExplainedException("This secrets engine is no longer mounted in Vault."));
+            .orElseThrow(() ->
+                new ExplainedException(
+                    "This secrets engine is no longer mounted in Vault. To get it back, recover its path with --whole."));
     if (live.fullPath().equals(engine.fullPath())) {
       return LiveComparison.of(Difference.SAME);
     }

@@ -70,7 +70,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     if (fitting.isEmpty()) {
       List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
-          "%s\nNo spare key can be used, because the spare keys were created for a different KMS key: %s. The snapshot comes from another cluster, was taken when the cluster used another KMS key, or has been tampered with. Use another snapshot."
+          "%s\nNo spare key can be used instead of KMS: your spare keys (root key backups) were created for the KMS key %s, but the snapshot uses a different KMS key. The snapshot comes from another cluster, was taken when the cluster used another KMS key, or has been tampered with. Use another snapshot."
               .formatted(failure, Problems.firstOf(kmsKeys, ", ")));
     }
     return fitting;
