@@ -183,6 +183,11 @@ public record BackupStack(
     return createdAt.plus(maxAge()).isAfter(now);
   }
 
+  /** Returns whether the daily audit may not have been due yet. */
+  public boolean isInFirstDay(Instant now) {
+    return createdAt.plus(Duration.ofDays(1)).isAfter(now);
+  }
+
   /** Returns the names that CloudFormation gave the resources of a type, by their logical IDs. */
   public Map<String, String> resources(String type) throws ExplainedException {
     List<StackResource> all =

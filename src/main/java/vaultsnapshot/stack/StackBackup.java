@@ -1,7 +1,6 @@
 package vaultsnapshot.stack;
 
 import com.google.gson.JsonObject;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +57,7 @@ public record StackBackup(BackupStack stack, Consumer<String> notes) {
    * not have run yet, or it has found an empty folder.
    */
   public boolean needsFirstAudit(Receipt receipt, Instant now) {
-    return receipt.previousKey().isEmpty()
-        || stack.createdAt().plus(Duration.ofDays(1)).isAfter(now);
+    return receipt.previousKey().isEmpty() || stack.isInFirstDay(now);
   }
 
   /** Runs the age check and the audit, which report the alarms' metrics. Returns the problems. */

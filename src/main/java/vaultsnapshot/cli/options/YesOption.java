@@ -31,6 +31,6 @@ public final class YesOption {
       context.print(question + " Confirmed by --yes.");
       return true;
     }
-    return context.approves(question);
+    return context.confirmsWithYesHint(question);
   }
 }

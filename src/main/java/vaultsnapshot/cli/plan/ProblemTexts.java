@@ -106,7 +106,7 @@ final class ProblemTexts {
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
       case ALIAS_IN_USE ->
-          "This item's alias can't be recovered, because %1$s now has a conflicting alias. Delete the conflicting alias, then retry. Logins will then use the recovered item, so give it any restrictions that %1$s has now, such as being disabled."
+          "This item's alias can't be recovered, because %1$s now has a conflicting alias. If %1$s was disabled or restricted on purpose, block that login in its auth method first, because those restrictions will stop applying. Delete the conflicting alias, then retry."
               .formatted(note.paths());
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."

@@ -55,11 +55,11 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
         .notices()
         .forEach(note -> lines.addAll(text(NoteText.ofNotice(report, note), Colour.NONE)));
     boolean isUndo = report.operation() == PlanReport.Operation.UNDO;
-    if (countKept() > 0) {
+    if (countNeedingOverwrite() > 0) {
       lines.addAll(
           text(
               "Skipped %s, because the current data differs from the snapshot. To replace it, add --overwrite."
-                  .formatted(Amounts.count(countKept(), "item")),
+                  .formatted(Amounts.count(countNeedingOverwrite(), "item")),
               Colour.NONE));
     }
     List<PlannedChange> written = written().toList();
@@ -100,7 +100,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
     if (report.operation() == PlanReport.Operation.UNDO) {
       return "There is nothing to undo." + reminders();
     }
-    long kept = countKept();
+    long kept = countNeedingOverwrite();
     if (kept > 0) {
       return "Nothing was changed. To replace the current value of %s with the snapshot's, add --overwrite."
           .formatted(Amounts.count(kept, "item"));
@@ -111,7 +111,7 @@ public record ResultRenderer(PlanReport report, RunResult result, Layout layout,
             : "");
   }
 
-  private long countKept() {
+  private long countNeedingOverwrite() {
     return result.remaining().stream().filter(skip -> skip.category() == Category.KEPT).count();
   }
 

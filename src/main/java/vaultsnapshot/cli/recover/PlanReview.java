@@ -133,7 +133,7 @@ final class PlanReview {
       return true;
     }
     // Scripts answer this question on standard input, even if they also pass --confirm.
-    if (needsYes() && !context.approves("Apply?")) {
+    if (needsYes() && !context.confirmsWithYesHint("Apply?")) {
       return false;
     }
     confirmHost(dialog.pauseOptions().confirmed());

@@ -74,7 +74,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
               .formatted(takenAt, Printable.line(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
-          "Using a spare key for the snapshot %s. Your recovery keys unlock this backup of the root key. Without KMS, the snapshot can't be checked for tampering.%s"
+          "Using a spare key for the snapshot %s. A spare key is a root key copy that recovery keys unlock. Without KMS, the snapshot can't be checked for tampering.%s"
               .formatted(Printable.line(source.location()), describeStoring(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
           "Decrypted this snapshot with a spare key (your fallback for KMS), unlocked by the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."

@@ -125,8 +125,8 @@ public record CommandContext(
     return ask(question + (terminal ? " [y/N] " : " [y/N]\n"), expected).matches("(?i)y|yes");
   }
 
-  /** Asks the final question, which {@code --yes} would have answered. */
-  public boolean approves(String question) throws IOException, InterruptedException {
+  /** Like {@link #confirms(String)}, but suggests {@code --yes} if standard input has ended. */
+  public boolean confirmsWithYesHint(String question) throws IOException, InterruptedException {
     return confirms(question, "yes or no. To confirm without a prompt, add --yes");
   }
 

@@ -130,7 +130,7 @@ final class BucketStatus {
           NONE_YET,
           Severity.WARNING,
           "No backup audit has finished yet. The audit checks the snapshots in S3 once a day. "
-              + (stack.createdAt().plus(Duration.ofDays(1)).isAfter(now)
+              + (stack.isInFirstDay(now)
                   ? "Wait for it, or take a backup now, which also runs the first audit: "
                       + backupCommand()
                   : "It should have run by now. Follow \"Start an audit now\" in docs/operate/alarms.md."));

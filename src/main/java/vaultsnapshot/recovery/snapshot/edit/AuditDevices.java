@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
  * {@link Declarations}.
  */
 public final class AuditDevices {
-  public static final String NEEDED =
+  private static final String NEEDED =
       "Each node must be able to write to these audit devices, or Vault will reject all"
           + " requests";
 
