@@ -168,7 +168,9 @@ final class RewrittenRestoreIT {
   @Test
   void killedCommandLeavesEitherTheOldOrTheNewData() {
     try (LocalCluster target = LocalCluster.start(1)) {
-      new BaoSetup(target.admin()).kv("present").write("data", VALUE);
+      // admin() waits for a leader, which never comes once the node has sealed itself.
+      BaoApi admin = target.admin();
+      new BaoSetup(admin).kv("present").write("data", VALUE);
       for (String step :
           List.of("Backed up", StageTexts.stage(Stage.SENDING), StageTexts.stage(Stage.APPLYING))) {
         CommandLineProcess.Running command =
@@ -191,19 +193,22 @@ final class RewrittenRestoreIT {
               if (node.isSealed()) {
                 node.unseal(target.keys());
               }
-              return node.isUnsealed() && hasOldData(target) != hasNewData(target);
+              // A node that has accepted the snapshot can serve its old data for a moment longer.
+              boolean accepted = step.equals(StageTexts.stage(Stage.APPLYING));
+              return node.isUnsealed()
+                  && (hasNewData(admin) ? !hasOldData(admin) : !accepted && hasOldData(admin));
             });
       }
-      assertThat(hasNewData(target)).isTrue();
+      assertThat(hasNewData(target.admin())).isTrue();
     }
   }
 
-  private static boolean hasOldData(LocalCluster target) {
-    return target.admin().statusOf("present/data").equals(Optional.of(200));
+  private static boolean hasOldData(BaoApi admin) {
+    return admin.statusOf("present/data").equals(Optional.of(200));
   }
 
-  private static boolean hasNewData(LocalCluster target) {
-    return target.admin().statusOf("app/db").equals(Optional.of(200));
+  private static boolean hasNewData(BaoApi admin) {
+    return admin.statusOf("app/db").equals(Optional.of(200));
   }
 
   @Test
